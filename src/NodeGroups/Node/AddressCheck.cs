@@ -4,10 +4,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Warns if other members cannot connect to the address that this node advertises. Such a node joins all the
-/// same, as it opens connections itself.</summary>
-/// <remarks>Other members dial, not this node: it may reach itself at an address that is wrong for them, and behind
-/// address translation it may not reach itself at the right one.</remarks>
+/// <summary>Warns after the join if other members cannot connect to the address that this node advertises. A node with
+/// a wrong address still joins, because it opens connections itself.</summary>
+/// <remarks>Other members are asked to dial back. A dial by this node would prove nothing: it may reach itself at an
+/// address that is wrong for others, and behind NAT it may not reach itself at the right address.</remarks>
 /// <param name="context">The node.</param>
 /// <param name="dialBack">Lets a member dial this node. Returns whether that succeeded; null if the member gives no
 /// answer.</param>
@@ -16,16 +16,18 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
     private static readonly TimeSpan[] s_pauses =
         [TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(5)];
 
-    /// <summary>The name of a new container may be unknown to others for half a minute.</summary>
+    /// <summary>The longer delays for host names. A new container's name may not resolve for half a minute.</summary>
     private static readonly TimeSpan[] s_pausesForNames =
         [.. s_pauses, TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(20)];
 
     private static readonly CallOptions s_options = CallOptions.Default with { Timeout = TimeSpan.FromSeconds(15) };
 
-    /// <summary>What the address stands for if that depends on the dialling machine, as for <c>127.0.0.1</c>.</summary>
+    /// <summary>The kind of address if its meaning depends on the dialing machine, as for <c>127.0.0.1</c>; otherwise
+    /// null.</summary>
     private readonly string? _scope = ForeignAddresses.ScopeOf(context.Address.Host);
 
-    /// <summary>Members that reach such an address, as they run on this machine. The others may not.</summary>
+    /// <summary>The members that have reached such a machine-dependent address. That proves nothing for the other
+    /// members.</summary>
     private readonly HashSet<NodeId> _near = [];
 
     public AddressCheck(NodeContext context)
@@ -37,7 +39,8 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
     public static TimeSpan[] PausesFor(NodeAddress address) =>
         HostResolver.Read(address.Host) is null ? s_pausesForNames : s_pauses;
 
-    /// <summary>Waits for another member, then lets one after the other dial back until one succeeds.</summary>
+    /// <summary>Waits until there is another member, and then asks members to dial back until a dial
+    /// succeeds.</summary>
     /// <param name="pauses">The pause before each attempt.</param>
     /// <returns>A task that ends when the result is known or the node stops. It never fails.</returns>
     public async Task RunAsync(TimeSpan[] pauses)

@@ -3,13 +3,15 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Makes the other nodes stop calling one that stops.</summary>
-/// <remarks>A node whose code may still send <em>drains</em>: other applications see it leave, but it stays a member of the
-/// protocol. So it keeps its flow control, receives messages, and follows who joins and fails. Where that is not possible, it
-/// leaves at once, and reaches the members of that moment over its open connections.</remarks>
+/// <summary>Announces this node's shutdown, so that other nodes stop calling it before its handlers stop.</summary>
+/// <remarks>
+/// A node whose code may still send messages <em>drains</em>: other applications see it leave, but it stays a member of
+/// the protocol. It thus keeps its flow control, receives messages, and learns of joins and failures. A node that
+/// cannot drain leaves at once, and can then reach only the members of that moment, over its open connections.
+/// </remarks>
 internal sealed class Departure(NodeContext context)
 {
-    /// <summary>The time in which a caller has to confirm that it knows of the shutdown.</summary>
+    /// <summary>How long to wait for a node to acknowledge the shutdown.</summary>
     private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns whether the cluster is small enough for a drain, which calls every member.</summary>
@@ -39,7 +41,8 @@ internal sealed class Departure(NodeContext context)
         ]).ConfigureAwait(false);
     }
 
-    /// <summary>In a rollback, a node of an earlier release can join during the drain.</summary>
+    /// <summary>Notifies the members that join during the drain. In a rollback, they may run an earlier release that
+    /// does not support draining.</summary>
     private async Task FollowJoinsAsync(GroupView first)
     {
         await foreach (GroupViewChange change in context.Node.All.WatchAsync().ConfigureAwait(false))
@@ -58,8 +61,8 @@ internal sealed class Departure(NodeContext context)
         }
     }
 
-    /// <summary>Messages keep their order: the announcement reaches a caller before the ping, and its reply follows its earlier
-    /// calls.</summary>
+    /// <summary>Waits until a caller knows of the shutdown. Messages keep their order, so the announcement arrives
+    /// before the ping, and the caller's earlier calls arrive before its reply.</summary>
     private Task<CallResult> PingAsync(Peer caller) => CallAsync(caller, BuiltInMethods.Ping.Name);
 
     private async Task<CallResult> CallAsync(Peer peer, string method)

@@ -3,7 +3,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Reads a node's health.</summary>
+/// <summary>Computes a node's <see cref="NodeHealth"/>: whether it is ready and live, and if not, why.</summary>
 internal static class HealthReader
 {
     public static NodeHealth Read(Node node, bool hasEndedReceiving) =>
@@ -48,7 +48,7 @@ internal static class HealthReader
             return Unready("The node's transport has closed, so the node cannot receive anything.", isLive: false);
         }
 
-        // A restart would not help, and a new file needs none: the node stays live.
+        // The node stays live: a restart would not help, and a new credential file is loaded without a restart.
         if (node.Context.Transport is IInspectableTransport { CredentialProblem: { } problem })
         {
             return Unready($"Other nodes reject this node: {problem}.");

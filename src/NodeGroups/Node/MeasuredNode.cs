@@ -6,7 +6,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>The totals of one node, for its status and for metrics.</summary>
+/// <summary>Collects the counters and gauges of a node's parts, for the node's status and for metrics.</summary>
 internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueKeeper values, ChannelTable channels)
     : IMeasuredNode
 {

@@ -4,16 +4,17 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Waits until a node has enough members, itself included.</summary>
-/// <remarks>A member counts if it answers and sees this node, too. So no process counts twice that has restarted at
-/// another address, and none that a network failure has just cut off.</remarks>
+/// <summary>Waits during startup until the cluster has <see cref="NodeOptions.MinimumMembers"/> members, including this
+/// node.</summary>
+/// <remarks>A member counts only if it replies that it sees this node too. Otherwise a process that has restarted at
+/// another address would count twice, and a member behind a new partition would still count.</remarks>
 /// <param name="context">The node.</param>
 /// <param name="minimum">The number of members.</param>
 /// <param name="query">Returns whether a member answers that it sees this node.</param>
 internal sealed class MemberWait(
     NodeContext context, int minimum, Func<Member, CancellationToken, Task<bool>> query)
 {
-    /// <summary>The number of members that are queried beyond the missing ones, as some may not answer.</summary>
+    /// <summary>How many more members are queried than are missing, because some may not reply.</summary>
     private const int Spares = 2;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(200);
@@ -29,7 +30,7 @@ internal sealed class MemberWait(
     /// <summary>Gets the number of members so far.</summary>
     public int Found => Math.Min(context.Node.All.View.Members.Count, _answering);
 
-    /// <summary>Waits.</summary>
+    /// <summary>Waits until enough members see this node.</summary>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node stopped.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -77,7 +78,7 @@ internal sealed class MemberWait(
             await query(member, cancellationToken).ConfigureAwait(false) ? member.Id : NodeId.None;
     }
 
-    /// <summary>The member replies when it has this node in view.</summary>
+    /// <summary>Asks a member to reply as soon as this node is in its view.</summary>
     private static async Task<bool> QueryAsync(
         NodeContext context, Member member, CancellationToken cancellationToken)
     {

@@ -107,7 +107,7 @@ public sealed class Node : INode, INodeParts
 
     internal MeasuredNode Measured { get; }
 
-    /// <summary>Gets the loop of received frames.</summary>
+    /// <summary>Gets the task that receives frames from the transport.</summary>
     internal Task Receiving { get; private set; } = Task.CompletedTask;
 
     /// <summary>Gets or sets the last search for seed nodes before the node leaves; null for none.</summary>
@@ -116,11 +116,11 @@ public sealed class Node : INode, INodeParts
     /// <summary>Gets the node's file in its seeds folder; null if it has no such folder.</summary>
     internal SeedFolderEntry? SeedFolderEntry { get; init; }
 
-    /// <summary>Gets whether the environment has a key that this node does not use, although its program has not chosen
-    /// plain text.</summary>
+    /// <summary>Gets whether the environment has a cluster key that this node does not use, although the program has
+    /// not chosen plain text.</summary>
     internal bool IgnoresKey { get; init; }
 
-    /// <summary>Gets or sets whether the node has joined and found the members that its start waits for.</summary>
+    /// <summary>Gets or sets whether the node has joined and found the members that its startup waits for.</summary>
     internal bool HasStarted
     {
         get => Volatile.Read(ref field);
@@ -234,9 +234,10 @@ public sealed class Node : INode, INodeParts
     /// <returns>For example <c>alpha(1f2e3d4c)@127.0.0.1:7400</c>.</returns>
     public override string ToString() => $"{Name}({Id.ToShortString()})@{Address}";
 
-    /// <summary>Starts the parts; the machine then joins the cluster.</summary>
-    /// <param name="publish">Hands the node to other threads: after the machine has started, which they must not enter
-    /// before, and before the first call arrives, whose handler may need the node.</param>
+    /// <summary>Starts the node's parts. The protocol then joins the cluster.</summary>
+    /// <param name="publish">Makes the node available to other threads. It runs after the machine has started, because
+    /// they must not use the machine earlier, and before the first call arrives, because its handler may need the
+    /// node.</param>
     internal void Run(Action<INode>? publish)
     {
         Runtime.Start();
@@ -261,13 +262,13 @@ public sealed class Node : INode, INodeParts
     }
 
     /// <summary>Leaves the cluster and stops.</summary>
-    /// <param name="grace">A limit for the whole; null for the usual limit of each part.</param>
-    /// <param name="hostTimeout">Cancels waiting for running handlers. Without it, they have their share of the
-    /// grace.</param>
+    /// <param name="grace">The time limit for the whole shutdown; null for the usual limit of each step.</param>
+    /// <param name="hostTimeout">Cancels the wait for running handlers. Without this token, handlers get their share of
+    /// <paramref name="grace"/>.</param>
     internal Task StopAsync(TimeSpan? grace, CancellationToken hostTimeout = default) =>
         EndAsync(graceful: true, grace, hostTimeout);
 
-    /// <summary>Stops the loop, and the timers of the parts that have no stop of their own.</summary>
+    /// <summary>Stops the loop, and the timers of the parts that have no shutdown step of their own.</summary>
     internal void CloseLoop()
     {
         Runtime.Close();
@@ -275,7 +276,7 @@ public sealed class Node : INode, INodeParts
         _reporter.Dispose();
     }
 
-    /// <summary>Writes the last log lines, and completes <see cref="Stopped"/>.</summary>
+    /// <summary>Writes the last log entries, and completes <see cref="Stopped"/>.</summary>
     internal async Task ReportStoppedAsync()
     {
         NodeLog.Stopped(
@@ -284,8 +285,8 @@ public sealed class Node : INode, INodeParts
         _stopped.TrySetResult();
     }
 
-    /// <summary>Waits until the log lines so far are written, however long that takes. Tests call it before they read
-    /// the log: the start and the stop wait too briefly for a busy machine.</summary>
+    /// <summary>Waits without a timeout until all log entries so far are written. Tests call it before they read the
+    /// log, because startup and shutdown wait too briefly for a busy machine.</summary>
     internal Task FlushLogAsync()
     {
         // The loop publishes a view before it logs the change.

@@ -4,7 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>What a new node fetches, from whom, and in which order. The steps are the same at every size.</summary>
+/// <summary>Runs the steps by which a new node joins the cluster and fetches its state. The steps are the same for
+/// every cluster size.</summary>
 /// <remarks>A partner is a member that <see cref="GroupPartners"/> chooses. Right after the admission, that is usually
 /// the seed node, because the connection to it is open.</remarks>
 internal static class NodeJoin
@@ -21,7 +22,7 @@ internal static class NodeJoin
             NodeLog.Advertised(node.Context.Logger, node.Address);
         }
 
-        // No error: a node that stays alone works like this, and so does a transport that ignores ports.
+        // This is not an error, because a node that stays alone needs no port, nor does a transport that ignores ports.
         if (node.Address.Port == 0)
         {
             NodeLog.AddressIncomplete(node.Context.Logger, listensAt.IsNone ? "host and no port" : "port");
@@ -31,7 +32,7 @@ internal static class NodeJoin
         node.Run(plan.Created);
         if (seeds.IsNeeded)
         {
-            // Not from the search itself, which may get no thread before this node would start alone.
+            // Post this here, because the search may not get a thread before this node would start a cluster alone.
             node.Runtime.Post(new ReportSeedLookUp(IsComplete: false, Listed: []));
             node.Context.Loops.StartOnce(
                 SeedFinder.Work, () => seeds.RunAsync(() => node.Runtime.Joined.Task.IsCompleted, node.Runtime.Stopped));
@@ -63,19 +64,19 @@ internal static class NodeJoin
         }
     }
 
-    /// <summary>Takes a node that runs through its join. It waits for steps 1 and 4, and starts the others.</summary>
-    /// <returns>Step 2. The start waits for it, too, but not under <see cref="NodeOptions.JoinTimeout"/>: it runs the application's
-    /// set-up functions, and must not fail a node that has joined.</returns>
+    /// <summary>Runs the steps of the join. It waits for steps 1 and 4, and only starts the others.</summary>
+    /// <returns>The task of step 2. Startup waits for it too, but outside <see cref="NodeOptions.JoinTimeout"/>,
+    /// because it runs the application's setup callbacks and must not fail a node that has joined.</returns>
     private static async Task<Task> RunAsync(Node node, MemberWait members, CancellationToken cancellationToken)
     {
-        // 1. The members, from the seed node that admits this one. With its first view, the machine also starts to
-        //    fetch the messages of the last minute from a connected member: see GroupRepair.OnViewChanged.
+        // 1. Get the members from the seed node that admits this node. With its first view, the machine also starts to
+        // fetch the messages of the last minute from a connected member: see GroupRepair.OnViewChanged.
         await node.Runtime.Joined.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
 
-        // 2. The services and schedules, from a partner.
+        // 2. Fetch the services and schedules from a partner.
         Task caughtUp = WaitForLedgerAsync(node);
 
-        // 3. The proof that others can reach this node's address, from a partner that dials back.
+        // 3. Ask a partner to dial back, to check that others can reach this node's address.
         if (node.Context.Transport is TcpTransport)
         {
             node.Context.Loops.StartOnce(
@@ -83,11 +84,11 @@ internal static class NodeJoin
             () => new AddressCheck(node.Context).RunAsync(AddressCheck.PausesFor(node.Address)));
         }
 
-        // 4. The confirmation that they see this node, from as many members as MinimumMembers demands.
+        // 4. Wait until as many members as MinimumMembers requires see this node.
         await members.RunAsync(cancellationToken).ConfigureAwait(false);
 
-        // 5. The values and the members' tags, from a partner, while this node's tags go to the seed node. Not earlier:
-        //    a node that is alone takes its own values for complete.
+        // 5. Fetch the values and the members' tags from a partner, and send this node's tags to the seed node. This
+        // must not happen earlier, because a node that is alone considers its own values complete.
         node.Values.OnJoined();
         return caughtUp;
     }
@@ -119,8 +120,8 @@ internal static class NodeJoin
         await node.Ledgers.StartAsync().WaitAsync(LedgerKeeper.CatchUpTimeout, node.Runtime.Platform.Clock)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <summary>Stops the start if another node has this one's address and is its seed node: it would pass for this
-    /// node itself, which would then start a cluster of its own.</summary>
+    /// <summary>Fails the startup if this node advertises a seed address at which another node answers. This node would
+    /// take that seed node for itself, and start a second cluster.</summary>
     /// <exception cref="JoinFailedException">Another node answers at the address.</exception>
     private static async Task CheckSeedAsync(Node node, NodeOptions options)
     {

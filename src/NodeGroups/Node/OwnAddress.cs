@@ -3,14 +3,15 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Finds the address to advertise for a node that listens at all interfaces.</summary>
+/// <summary>Chooses the address to advertise for a node that listens on all interfaces.</summary>
 internal static class OwnAddress
 {
-    /// <summary>Returns the address that a node advertises if the options give none; null for the one it listens
-    /// at.</summary>
+    /// <summary>Returns the address to advertise if the options specify none; null to advertise the listening
+    /// address.</summary>
     /// <param name="listen">Where the node listens.</param>
     /// <param name="findAddresses">Finds the machine's addresses.</param>
-    /// <exception cref="NodeOptionsException">The machine has none that others reach, or several.</exception>
+    /// <exception cref="NodeOptionsException">The machine has no address that others can reach, or has
+    /// several.</exception>
     public static NodeAddress? Choose(NodeAddress listen, Func<IReadOnlyList<IPAddress>> findAddresses)
     {
         if (!Wildcard.Is(listen.Host))

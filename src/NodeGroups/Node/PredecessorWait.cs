@@ -6,9 +6,9 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>Waits for a port or a data folder that is in use. Hosts such as IIS start a process while its predecessor
-/// still runs.</summary>
-/// <param name="limit">The time for all waits of one start; zero to fail at once.</param>
+/// <summary>Retries at startup while the port or the data folder is in use. Hosts such as IIS start a new process while
+/// its predecessor is still running.</summary>
+/// <param name="limit">The total time for all waits of one startup; zero to fail at once.</param>
 /// <param name="clock">A clock that runs by itself.</param>
 /// <param name="logger">The node's log.</param>
 internal sealed class PredecessorWait(TimeSpan limit, TimeProvider clock, ILogger logger)

@@ -1,6 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>A file that exists while a node is ready. Thread-safe.</summary>
+/// <summary>Maintains the file <see cref="NodeOptions.ReadyFile"/>, which exists while the node is ready.
+/// Thread-safe.</summary>
 internal sealed class ReadyFile
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);
@@ -10,7 +11,8 @@ internal sealed class ReadyFile
     private readonly ITimer _timer;
     private bool _isClosed;
 
-    /// <summary>Creates the file, and keeps it in step with the node until it is closed.</summary>
+    /// <summary>Creates the file. Until <see cref="Close"/>, a timer deletes or recreates it as the node's readiness
+    /// changes.</summary>
     /// <exception cref="NodeOptionsException">The file cannot be written.</exception>
     public ReadyFile(string path, Func<bool> isReady, TimeProvider time)
     {
@@ -21,7 +23,7 @@ internal sealed class ReadyFile
             static file => ((ReadyFile)file!).Update(), this, dueTime: s_interval, period: s_interval);
     }
 
-    /// <summary>Deletes what a process that crashed has left.</summary>
+    /// <summary>Deletes a file that a crashed process has left behind.</summary>
     /// <exception cref="NodeOptionsException">The file cannot be deleted.</exception>
     public static void Clear(string path) => Demand(path, File.Delete);
 

@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Brings a seed node that has just started into the view of a node that leaves, so that it can get the
-/// shared values. The other members may be leaving, too.</summary>
+/// <summary>Searches once more for seed nodes during shutdown, so that a seed node that has just started can receive
+/// the shared values. The values could otherwise be lost, because the other members may be leaving too.</summary>
 internal sealed class SeedContact(NodeContext context, SeedFinder finder)
 {
     private const int SeedLimit = 8;
@@ -14,11 +14,12 @@ internal sealed class SeedContact(NodeContext context, SeedFinder finder)
     private readonly Lock _lock = new();
     private readonly HashSet<NodeAddress> _contacted = [];
 
-    /// <summary>Contacts the seed nodes that are not in view, unless a configured one is. Never throws.</summary>
-    /// <param name="handOverTime">The time for handing the values over, of which this takes a third at most.</param>
+    /// <summary>Contacts the seed nodes that are not in view, unless a configured seed node is in view. Never
+    /// throws.</summary>
+    /// <param name="handOverTime">The time for handing over the values. This method uses at most a third of it.</param>
     public async Task RunAsync(TimeSpan handOverTime)
     {
-        // A seed node that was only found proves nothing: where all instances are listed, each that leaves is one.
+        // Only configured seed nodes count. If a source lists all instances, every leaving instance is a seed node too.
         if (context.Node.All.View.Members.Any(
             member => member.Id != context.Id && context.Options.Seeds.Contains(member.Address)))
         {
@@ -52,7 +53,8 @@ internal sealed class SeedContact(NodeContext context, SeedFinder finder)
     {
         context.Runtime.Post(new ContactSeed(seed));
 
-        // Calls do not overtake membership: the first reply follows the node's answer, and the second its table.
+        // Calls do not overtake membership messages. So the first reply arrives after the seed node's answer to the
+        // contact, and the second reply after its table.
         OutgoingCall ping = new(new Peer(NodeId.None, seed), default, BuiltInMethods.Ping.Name, default, s_limit);
         try
         {

@@ -5,16 +5,17 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>How the library itself starts a node, beside the application's options.</summary>
+/// <summary>The internal settings for starting a node, which the library chooses in addition to the application's
+/// <see cref="NodeOptions"/>.</summary>
 internal sealed record StartPlan
 {
-    /// <summary>Gets what the node takes from its process.</summary>
+    /// <summary>Gets the platform, which provides the node's clock, randomness and threads.</summary>
     public Platform Platform { get; init; } = ProcessPlatform.Instance;
 
     /// <summary>Gets the resolver of host names.</summary>
     public HostResolver Resolver { get; init; } = HostResolver.Default;
 
-    /// <summary>Gets the loggers in place of those of the options; null for none.</summary>
+    /// <summary>Gets a logger factory that replaces the one in the options; null for none.</summary>
     public ILoggerFactory? Loggers { get; init; }
 
     /// <summary>Gets an action that receives the node before it joins, when its handlers may already need it.</summary>
@@ -23,17 +24,18 @@ internal sealed record StartPlan
     /// <summary>Gets whether a host program decides when the node is ready.</summary>
     public bool IsHosted { get; init; }
 
-    /// <summary>Gets whether the start waits while its port or data folder is in use.</summary>
+    /// <summary>Gets whether startup waits while the port or the data folder is in use.</summary>
     public bool AwaitsPredecessor { get; init; }
 
     /// <summary>Gets whether each node gets running members as its seed nodes, as in a test cluster. No node then has
     /// to wait until it is found.</summary>
     public bool KnowsRunningMembers { get; init; }
 
-    /// <summary>Gets a function for the host's time to stop if its options do not have that, as in a test cluster.</summary>
+    /// <summary>Gets a function that returns the host's <c>ShutdownTimeout</c> if the host's options do not have it, as
+    /// in a test cluster.</summary>
     public Func<TimeSpan>? FindShutdownTimeout { get; init; }
 
-    /// <summary>Gets the same for the host's <c>StartupTimeout</c>.</summary>
+    /// <summary>Gets the corresponding function for the host's <c>StartupTimeout</c>.</summary>
     public Func<TimeSpan>? FindStartupTimeout { get; init; }
 
     /// <summary>Gets how long a child node awaits its introduction by its parent; see

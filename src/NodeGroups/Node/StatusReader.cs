@@ -6,7 +6,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>Reads a node's status.</summary>
+/// <summary>Builds a <see cref="NodeStatus"/> from the current state of a node's parts.</summary>
 internal static class StatusReader
 {
     public static NodeStatus Read(Node node, int callbacks)

@@ -7,7 +7,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>A handle of a group.</summary>
+/// <summary>The implementation of <see cref="IGroup"/>: an application's handle to a group, which forwards calls,
+/// messages and the other operations to the node's parts.</summary>
 internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesOnDispose) : IGroup, INodeParts
 {
     private readonly NodeContext _context = groups.Context;
@@ -249,7 +250,7 @@ internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesO
             + "Fanout.Constant, Fanout.Log or Fanout.ForReliability instead of Fanout.Of."),
         groups.DefinitionOf(state));
 
-    /// <summary>Returns text for people: <c>orders v7 (3 members)</c>.</summary>
+    /// <summary>Returns a string for display, such as <c>orders v7 (3 members)</c>.</summary>
     public override string ToString() => state.IsKnown ? View.ToString() : $"{Name} (unknown to this node)";
 
     private ValueTask<GroupReply<GroupView>> PutAsync(

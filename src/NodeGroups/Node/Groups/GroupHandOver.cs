@@ -4,8 +4,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>Waits until other members have received what this node has published, before it leaves. Afterwards nobody
-/// has its large payloads, and a busy group soon displaces its small ones.</summary>
+/// <summary>Waits, before this node leaves a group, until other members have received its messages and shared values.
+/// Afterwards, its large payloads can no longer be fetched, and a busy group soon evicts its small messages.</summary>
 internal static class GroupHandOver
 {
     /// <summary>Waits, and logs what was not received in time.</summary>
@@ -13,7 +13,7 @@ internal static class GroupHandOver
     /// <param name="values">The node's shared values; null if it has handed them over.</param>
     /// <param name="groups">The groups that it leaves.</param>
     /// <param name="budget">The time limits.</param>
-    /// <param name="isFinal">False if a later hand-over takes what is published during this one.</param>
+    /// <param name="isFinal">False if a later hand-over covers what is published during this one.</param>
     public static async Task WaitAsync(
         NodeContext context, ValueKeeper? values, GroupState[] groups, ShutdownBudget budget, bool isFinal = true)
     {

@@ -6,7 +6,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>The groups of one node. Changes run one after another.</summary>
+/// <summary>Joins, leaves, defines and deletes the groups of one node, and creates their handles. A lock serializes the
+/// changes.</summary>
 internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, ValueKeeper values, ChildTable children)
     : IGroupRegistry
 {
@@ -84,7 +85,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
 
             GroupValues? opened = isFirst ? values.Open(state) : null;
 
-            // Counted before others see this node in the group: they may change its ledger at once.
+            // Count the handle before others see this node in the group, because they may change the group's ledger at
+            // once.
             state.JoinHandles++;
             if (isFirst || options is not null)
             {
@@ -98,8 +100,8 @@ internal sealed class GroupRegistry(NodeContext context, LedgerKeeper ledgers, V
         }
     }
 
-    /// <summary>Releases a handle by which the node has joined a group. With the last one the node leaves, after
-    /// members have received what it published.</summary>
+    /// <summary>Releases a handle to a joined group. With the last handle, the node leaves the group, after the members
+    /// have received what it published.</summary>
     public async ValueTask LeaveAsync(GroupState state)
     {
         if (!context.IsStopping && state.JoinHandles == 1)

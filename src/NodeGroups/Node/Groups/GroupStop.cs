@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Stops the other members of a group, then the node itself.</summary>
+/// <summary>Implements <see cref="IGroup.StopMembersAsync"/>: it stops the other members of a group, and then this node
+/// if requested.</summary>
 internal sealed class GroupStop(NodeContext context, ChildTable children)
 {
     private static readonly TimeSpan s_leaveLimit = TimeSpan.FromSeconds(10);
