@@ -27,36 +27,46 @@ public interface IGossipContext
     /// <summary>Gets the group's fan-out as configured; null if there is none.</summary>
     internal Fanout? GroupFanout => null;
 
-    /// <summary>Gets the number of rumors that the new one stands for; see <see cref="Gossip.IRunAware"/>.</summary>
+    /// <summary>
+    /// Gets the number of consecutive rumors that the current rumor represents; see <see cref="Gossip.IRunAware"/>.
+    /// </summary>
     internal int RunLength => 1;
 
-    /// <summary>Gets the members by their zones; null if this node has none.</summary>
+    /// <summary>Gets the members grouped by zone; null if this node has no zone.</summary>
     [MaybeNull] // With a question mark, the compiler marks the public members as nullable, too.
     internal Gossip.ZoneMap Zones => null;
 
-    /// <summary>Returns whether all members know blocks and runs, and asks those that have not said so.</summary>
+    /// <summary>
+    /// Returns whether all members support blocks and runs, and queries the members whose support is unknown.
+    /// </summary>
     internal bool DoAllKnowStreams() => false;
 
-    /// <summary>Starts to find out whether a member knows runs.</summary>
+    /// <summary>Queries whether a member supports runs.</summary>
     internal void QueryStreams(NodeId member)
     {
     }
 
-    /// <summary>Returns the slice to which this node's new rumor belongs; null unless its stream is too much for the
-    /// usual routes. See <see cref="Gossip.Saturation"/>.</summary>
+    /// <summary>
+    /// Returns the slice to which this node's new rumor belongs; null unless the stream saturates the usual routes. See
+    /// <see cref="Gossip.Saturation"/>.
+    /// </summary>
     internal Gossip.StreamSlice? FindSlice(in RumorId rumor) => null;
 
-    /// <summary>Counts the copies of this node's new rumor, and returns whether its link has room for all of them. See
-    /// <see cref="Gossip.BroadcastBudget"/>.</summary>
+    /// <summary>
+    /// Counts the bytes needed to broadcast this node's new rumor, and returns whether the node's link has the capacity
+    /// for them. See <see cref="Gossip.BroadcastBudget"/>.
+    /// </summary>
     internal bool TryBroadcast(long bytes) => true;
 
-    /// <summary>Returns whether a member confirms this node's rumors in time.</summary>
+    /// <summary>Returns whether a member acknowledges this node's rumors in time.</summary>
     internal bool KeepsUp(NodeId member) => false;
 
-    /// <summary>Returns whether membership takes a member for slow.</summary>
+    /// <summary>Returns whether the membership protocol considers a member slow.</summary>
     internal bool IsSlow(NodeId member) => false;
 
-    /// <summary>Sends a payload to every other member, if there is a faster way than one by one.</summary>
+    /// <summary>
+    /// Sends a payload to all other members at once, if that is faster than one by one; otherwise returns false.
+    /// </summary>
     internal bool TrySendToAll(in GossipMessage payload) => false;
 
     /// <summary>Gets the number of rings that <see cref="RingMember"/> offers. A ring is a pseudo-random order of the

@@ -1,4 +1,7 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>A strategy that sends a rumor again in later rounds. Its copies are late on purpose, and so show no queue.</summary>
+/// <summary>
+/// Marks a gossip strategy that sends a rumor again in later rounds. Such copies are late by design, so their delay
+/// must not be taken as evidence of a queue.
+/// </summary>
 internal interface IRepeatsCopies : IGossipStrategy;

@@ -1,12 +1,16 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>A strategy that decides once for consecutive rumors which have arrived together.</summary>
-/// <remarks>Of rumors that it treats alike, it is shown only the last, and a member that it sends this payload to gets
-/// them all. The same holds for duplicates. Rumors that repair has brought, and duplicates of rumors with a state, are
-/// shown one by one.</remarks>
+/// <summary>
+/// A gossip strategy that can make one routing decision for a run: consecutive rumors that arrived together.
+/// </summary>
+/// <remarks>
+/// Of the rumors that the strategy treats alike, the engine passes it only the last. If the strategy sends that payload
+/// to a member, the member gets all of those rumors. The same applies to duplicates. Rumors that arrived by repair, and
+/// duplicates of rumors that have strategy state, are passed one by one.
+/// </remarks>
 internal interface IRunAware : IGossipStrategy
 {
-    /// <summary>Counts the consecutive rumors that it would treat like the first.</summary>
+    /// <summary>Counts the consecutive rumors that the strategy would route in the same way as the first.</summary>
     /// <param name="first">The first rumor. The others have the same sender, hops and route.</param>
     /// <param name="count">The number of rumors; at least 2.</param>
     /// <param name="context">The group.</param>

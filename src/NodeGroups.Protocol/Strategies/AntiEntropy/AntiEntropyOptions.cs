@@ -21,7 +21,7 @@ public sealed record AntiEntropyOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(RoundInterval, TimeSpan.Zero);
     }
 
-    /// <summary>Writes each parameter to a text, or reads it.</summary>
+    /// <summary>Writes each parameter to <paramref name="text"/>, or reads each from it.</summary>
     internal AntiEntropyOptions Pass(StrategyText text)
     {
         AntiEntropyOptions defaults = new();

@@ -3,8 +3,8 @@ using System.Numerics;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Sends no payload unrequested: in each round a node compares digests with random members, and each fetches what it
-/// misses (Demers et al., 1987).
+/// The gossip strategy that sends payloads only on request. In each round, a node compares digests with random members,
+/// and each side fetches the rumors that it lacks (Demers et al., 1987).
 /// </summary>
 /// <remarks>A node runs ⌈log2 n⌉ + 2 rounds after the latest new rumor.</remarks>
 internal sealed class AntiEntropyStrategy(AntiEntropyOptions options) : IGossipStrategy

@@ -2,15 +2,18 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Chooses the route of each rumor at its origin; all other nodes follow the choice.</summary>
+/// <summary>
+/// The default gossip strategy. The origin of each rumor chooses its route (broadcast, rings or a tree), and all other
+/// nodes follow that choice.
+/// </summary>
 /// <remarks>
-/// The choice travels with every copy, since members may measure size, rate and loss differently, and a tree works only
-/// if all agree. A node forwards a copy without a choice, or with one that this version does not know, as it would
-/// route a single rumor of its own. The origin sends on twice as many rings as the others, and its copies are
-/// confirmed.
-/// <para>Zones decide first (<see cref="ZoneRelays"/>), then a saturated stream (<see cref="TwinChoice"/>), and
-/// otherwise <see cref="RouteChoice"/>. That limits broadcasts, because they put all the work on the origin and delay
-/// its other messages.</para>
+/// <para>Members may measure size, rate and loss differently, but a tree works only if all members agree. So the route
+/// travels with every copy. If a copy has no route, or a route that this version does not know, a node routes it like a
+/// single rumor of its own. On rings, the origin sends twice as many copies as other nodes, and the receivers
+/// acknowledge them.</para>
+/// <para>Zones take precedence (<see cref="ZoneRelays"/>), followed by a saturated stream (<see cref="TwinChoice"/>).
+/// Otherwise <see cref="RouteChoice"/> decides. It limits broadcasts, because they put all the work on the origin and
+/// delay its other messages.</para>
 /// </remarks>
 /// <param name="fanout">The number of rings for small rumors; null, or a reliability, to compute it.</param>
 internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
@@ -153,8 +156,10 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
             : ChooseWithinBudget(rumor.PayloadBytes, isStream, canSendToAll: true, context);
     }
 
-    /// <summary>In a small group or for a light payload, a tree would save the origin too little to be an
-    /// alternative.</summary>
+    /// <summary>
+    /// Chooses a route, and avoids a broadcast that would exceed the node's broadcast budget. The budget does not apply
+    /// to a small group or a light payload, where a tree would save the origin too little.
+    /// </summary>
     private RumorRoute ChooseWithinBudget(int payloadBytes, bool isStream, bool canSendToAll, IGossipContext context)
     {
         RumorRoute route = Choose(payloadBytes, isStream, canSendToAll, context);

@@ -2,8 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Detects whether this node publishes so fast that a tree of its own pays in a large group.</summary>
-/// <remarks>A tree saves two of three copies, but opens a connection for each member. Rings need none.</remarks>
+/// <summary>
+/// Detects whether this node publishes fast enough (32 rumors within a second) to justify a tree in a large group.
+/// </summary>
+/// <remarks>
+/// Compared with rings, a tree saves two of three copies, but it opens a connection for each member. Rings need no new
+/// connections.
+/// </remarks>
 internal struct FastStreamSense
 {
     private const int Rumors = 32;
@@ -17,7 +22,7 @@ internal struct FastStreamSense
     private int _count;
 
     /// <summary>Counts new rumors of this node.</summary>
-    /// <returns>Whether the last one belongs to a fast stream.</returns>
+    /// <returns>Whether the last rumor belongs to a fast stream.</returns>
     public bool OnRumors(int count, MonotonicTime now)
     {
         if (now >= _spanEnd)

@@ -2,7 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Detects streams: a third rumor within ten seconds.</summary>
+/// <summary>
+/// Detects whether a group's rumors form a stream, which starts with the third rumor within ten seconds.
+/// </summary>
 internal struct StreamSense
 {
     private static readonly TimeSpan s_span = TimeSpan.FromSeconds(10);
@@ -11,7 +13,7 @@ internal struct StreamSense
     private int _count;
 
     /// <summary>Counts new rumors.</summary>
-    /// <returns>Whether the last one belongs to a stream.</returns>
+    /// <returns>Whether the last rumor belongs to a stream.</returns>
     public bool OnRumors(int count, MonotonicTime now)
     {
         bool isStream = _count + count > 2 && (count > 2 || now - (count == 2 ? _last : _secondLast) <= s_span);

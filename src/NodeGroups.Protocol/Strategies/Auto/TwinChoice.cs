@@ -2,10 +2,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Chooses a <see cref="TwinTree"/> for each slice of this node's saturated stream.</summary>
+/// <summary>
+/// Chooses the <see cref="TwinTree"/> for each slice (a batch of consecutive rumors) while this node publishes faster
+/// than its link can carry.
+/// </summary>
 /// <remarks>
-/// A member forwards only if it has agreed to, and confirms in time. So one that is slow or stopped, has another
-/// strategy, or runs 0.1.1443 or older is a leaf, and holds up no other. A member's state is 1 once it has agreed.
+/// A member that fails to forward delays its whole subtree. So a tree is used only if all its inner members have agreed
+/// to forward and acknowledge rumors in time. A member that is slow or stopped, has another strategy, or runs 0.1.1443
+/// or older can only be a leaf. The strategy's state for a member is 1 once the member has agreed.
 /// </remarks>
 internal sealed class TwinChoice
 {
@@ -17,12 +21,12 @@ internal sealed class TwinChoice
     private StreamSlice? _slice;
     private TwinTree? _tree;
 
-    /// <summary>Answers the query of an origin, or records a member's answer.</summary>
+    /// <summary>Replies to an origin's query whether this node will forward, or records a member's consent.</summary>
     public static void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
     {
         if (message.Value == Query)
         {
-            // The origin takes the first pair unless one of its forwarders is slow.
+            // The origin uses the first pair of trees unless one of their forwarders is slow.
             new TwinTree(0).Prepare(from, context);
             new TwinTree(1).Prepare(from, context);
             context.Send(from, message with { Value = Consent });
@@ -53,12 +57,15 @@ internal sealed class TwinChoice
             return null;
         }
 
-        // With equal routes, slices would merge into one frame, which each level has to receive whole.
+        // Consecutive slices get different route numbers. Otherwise they would merge into one frame, which each level
+        // of the tree must receive completely before it can forward anything.
         return new TwinTree(number + (slice.Number % 2 == 0 ? 0 : TwinTree.Count));
     }
 
-    /// <summary>Prefers a tree whose twin is usable, too. Other pairs may share forwarders, whose uploads then carry
-    /// half as much.</summary>
+    /// <summary>
+    /// Finds a usable tree, and prefers a tree whose twin is usable too. Two trees that are not twins may share
+    /// forwarders, which halves the rate that those forwarders can carry.
+    /// </summary>
     private static int? FindUsable(int lane, IGossipContext context)
     {
         int? first = null;

@@ -2,14 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>A binary tree over all members but the origin, which sends one copy to the root.</summary>
+/// <summary>
+/// One of two complementary binary trees that share the upload of a saturated stream. The tree spans all members except
+/// the origin, which sends one copy to the root.
+/// </summary>
 /// <remarks>
-/// Each ring has two such trees: one takes the members forward from the origin, and its twin backward. The inner
-/// members of each are leaves of the other. So if a stream uses them in turn, no member uploads more than one copy of
-/// it, and each needs only two connections for that.
+/// Each ring defines two such trees. One lists the members forward from the origin, and its twin lists them backward,
+/// so the inner members of one tree are leaves of the other. If a stream alternates between the trees, no member
+/// uploads more than one copy of the stream, and each member sends on only two connections.
 /// </remarks>
-/// <param name="Number">Twice the ring, plus 1 for the backward tree. Adding <see cref="Count"/> names the same
-/// tree.</param>
+/// <param name="Number">Twice the index of the ring, plus 1 for the backward tree. Adding <see cref="Count"/> gives
+/// another number for the same tree.</param>
 internal readonly record struct TwinTree(int Number)
 {
     public const int Count = 2 * RingTable.RingCount;
@@ -31,8 +34,10 @@ internal readonly record struct TwinTree(int Number)
         }
     }
 
-    /// <summary>Lets this node find out whether its children take runs. Otherwise it would forward the first window of a
-    /// fast stream in thousands of frames.</summary>
+    /// <summary>
+    /// Queries whether this node's children support runs (several rumors in one frame). Without the reply, this node
+    /// would forward the first send window of a fast stream in thousands of frames.
+    /// </summary>
     public void Prepare(NodeId origin, IGossipContext context)
     {
         for (int child = 0; child < Children; child++)
@@ -59,7 +64,7 @@ internal readonly record struct TwinTree(int Number)
         return true;
     }
 
-    /// <remarks>The origin has place 0, and the root place 1.</remarks>
+    /// <remarks>The origin has position 0, and the root has position 1.</remarks>
     private NodeId? FindChild(int child, NodeId origin, IGossipContext context)
     {
         int members = context.MemberCount;

@@ -2,13 +2,20 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The route on which a rumor crosses to each other zone once: one member there, the <em>relay</em>, gets it from
-/// the origin and sends it to the rest of its zone.</summary>
-/// <remarks>A saturated stream changes its relays with each slice, and has one in the origin's own zone, too. So the origin
-/// uploads one copy for each zone, and the members of a zone share the rest.</remarks>
+/// <summary>
+/// Routes a rumor so that it crosses to each other zone only once. One member of that zone, the <em>relay</em>,
+/// receives the rumor from the origin and forwards it to the rest of the zone.
+/// </summary>
+/// <remarks>
+/// A saturated stream changes its relays with each slice, and also uses a relay in the origin's own zone. So the origin
+/// uploads one copy per zone, and the members of a zone share the remaining uploads.
+/// </remarks>
 internal static class ZoneRelays
 {
-    /// <summary>Returns whether this node's rumors take this route. It needs a connection for each member of a zone.</summary>
+    /// <summary>
+    /// Returns whether this node's rumors use relays. Large groups do not use them, because a relay needs a connection
+    /// to each member of its zone.
+    /// </summary>
     public static bool Apply(IGossipContext context) =>
         context.Zones is { Far.Length: > 0 } && !GroupSize.LimitsDials(context.MemberCount);
 
@@ -34,9 +41,11 @@ internal static class ZoneRelays
         SendToEach(zones.Unplaced, payload, context);
     }
 
-    /// <summary>Forwards a rumor to this node's zone if its origin has chosen this node for that.</summary>
-    /// <remarks>An origin whose tags are still under way counts as far. Needless copies within a zone cost less than a
-    /// repair from another one.</remarks>
+    /// <summary>Forwards a rumor to this node's zone if the origin has chosen this node as the relay.</summary>
+    /// <remarks>
+    /// An origin whose zone tag has not arrived yet counts as being in another zone. Needless copies within a zone cost
+    /// less than a repair from another zone.
+    /// </remarks>
     public static void Forward(in RumorHeader rumor, RumorRoute route, IGossipContext context)
     {
         if (rumor.From != rumor.Id.Origin || rumor.IsRepair || context.Zones is not { } zones)
@@ -61,7 +70,9 @@ internal static class ZoneRelays
         }
     }
 
-    /// <summary>Chooses the first of the fittest members, or for a slice the one whose turn it is.</summary>
+    /// <summary>
+    /// Chooses the first of the most responsive members. The slices of a stream use those members round-robin.
+    /// </summary>
     private static NodeId ChooseRelay(NodeId[] zone, StreamSlice? slice, IGossipContext context)
     {
         Span<NodeId> fittest = stackalloc NodeId[zone.Length];
@@ -69,7 +80,7 @@ internal static class ZoneRelays
         int best = int.MaxValue;
         foreach (NodeId member in zone)
         {
-            // Before this node's first request for receipts, no member is known to keep up.
+            // Until this node has requested acknowledgements, no member is known to keep up.
             int handicap = (context.IsSlow(member) ? 2 : 0) + (context.KeepsUp(member) ? 0 : 1);
             if (handicap < best)
             {

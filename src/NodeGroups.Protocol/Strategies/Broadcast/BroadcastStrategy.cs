@@ -1,6 +1,8 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The origin sends the payload to every member; the others do nothing.</summary>
+/// <summary>
+/// The gossip strategy in which the origin sends the payload to every member, and no member forwards it.
+/// </summary>
 internal sealed class BroadcastStrategy : IRunAware
 {
     public int CountAlike(in RumorHeader first, int count, IGossipContext context) => count;

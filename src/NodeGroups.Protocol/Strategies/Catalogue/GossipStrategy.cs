@@ -28,7 +28,7 @@ public sealed class GossipStrategy
     /// <summary>Gets the parameters that differ from the defaults, for example <c>fanout=3</c>.</summary>
     public string Parameters { get; }
 
-    /// <summary>Gets the fan-out of <c>auto</c>; null if it has none, and for other strategies.</summary>
+    /// <summary>Gets the fan-out of the strategy <c>auto</c>; null if none was set, and for other strategies.</summary>
     internal Fanout? AutoFanout { get; init; }
 
     /// <summary>Creates an instance for one group on one node.</summary>

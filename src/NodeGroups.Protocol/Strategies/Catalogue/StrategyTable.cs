@@ -1,6 +1,8 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The strategies of the library: their names, and how each is created from its parameters.</summary>
+/// <summary>
+/// Maps the names of the built-in gossip strategies to the functions that create them from their parameters.
+/// </summary>
 internal static class StrategyTable
 {
     private static readonly Row[] s_rows =
@@ -17,15 +19,15 @@ internal static class StrategyTable
         new("tree", static text => GossipStrategies.Tree(new TreeOptions().Pass(text))),
     ];
 
-    /// <summary>Gets the names.</summary>
     public static IReadOnlyList<string> Names { get; } = Array.AsReadOnly([.. s_rows.Select(static row => row.Name)]);
 
     /// <summary>Creates a strategy; returns null if the name is unknown.</summary>
     public static GossipStrategy? Create(string name, StrategyText parameters) =>
         Array.Find(s_rows, row => row.Name == name)?.Create(parameters);
 
-    /// <summary>Returns a sentence with the parameters of a strategy, or with all names if there is none of this
-    /// name.</summary>
+    /// <summary>
+    /// Returns help text for an error message: the parameters of a strategy, or all valid names if the name is unknown.
+    /// </summary>
     public static string Describe(string name) =>
         Array.Find(s_rows, row => row.Name == name)?.Create is not { } create
             ? $"The built-in strategies are: {string.Join(", ", Names)}."

@@ -2,20 +2,22 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>A rumor that peers have announced and that this node does not have yet.</summary>
+/// <summary>
+/// Tracks a rumor that peers have announced but that has not arrived: its announcers, and the requests sent to them.
+/// </summary>
 internal struct Announced
 {
     private NodeId _first;
     private NodeId _second;
     private NodeId _third;
 
-    /// <summary>When the payload should have arrived, by the first announcement.</summary>
+    /// <summary>When the payload was expected, as estimated from the first announcement.</summary>
     public MonotonicTime Since;
 
     /// <summary>When the latest request was sent.</summary>
     public MonotonicTime RequestedAt;
 
-    /// <summary>When to send the next request; zero before the first one.</summary>
+    /// <summary>When to send the next request; zero before the first request.</summary>
     public MonotonicTime Due;
 
     /// <summary>The number of announcers stored, at most three.</summary>
@@ -27,10 +29,9 @@ internal struct Announced
     /// <summary>Gets the receiver of the latest request.</summary>
     public readonly NodeId LastRequested => Requests == 0 ? default : At((Requests - 1) % Count);
 
-    /// <summary>Gets an announcer.</summary>
     public readonly NodeId At(int index) => index == 0 ? _first : index == 1 ? _second : _third;
 
-    /// <summary>Adds an announcer, unless there are three.</summary>
+    /// <summary>Adds an announcer, unless it is already stored or three are stored.</summary>
     public void Add(NodeId announcer)
     {
         if (Count == 3 || (Count > 0 && announcer == _first) || (Count > 1 && announcer == _second))

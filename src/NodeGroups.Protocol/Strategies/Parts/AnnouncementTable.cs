@@ -5,17 +5,20 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// The announced rumors that this node does not have yet. Decides whom to request them from, and when. Bounded.
+/// Tracks a bounded number of rumors that peers have announced but that have not arrived, and decides when and from
+/// which announcer to request each rumor.
 /// </summary>
 /// <remarks>
-/// <para>A node requests a payload once it is late. How late is learned, as Plumtree has no redundant payloads only if
-/// its timer exceeds the detour of the tree (Leitão, Pereira and Rodrigues, 2007): three times the longest lag of the
-/// last 256 to 512 payloads behind their expected arrival. Where a route is being repaired, a lag includes the delays
-/// of others, which would amplify each other. So the delay is at most eight times the longest time from a request to
-/// its answer, or 16 latencies. A requested payload is no sample, unless the unrequested copy arrives after all: then
-/// the request was too early.</para> <para>The 64 bits of state of each rumor: bit 0, it arrived as an answer; bit 1,
-/// it arrived by repair; bit 2, an answer is still to come; above, when it should have arrived, if it arrived as an
-/// answer or by repair.</para>
+/// <para>An announcement can overtake the payload, which travels along the tree. A request that is sent too early
+/// therefore causes a redundant copy (Leitão, Pereira and Rodrigues, 2007). So the timeout adapts: it is three times
+/// the longest lag of the last 256 to 512 payloads behind their expected arrival.</para>
+/// <para>While a route is being repaired, a lag includes the timeouts of other nodes, and the timeouts would amplify
+/// each other. So the timeout is at most eight times the longest time from a request to its reply, unless the minimum
+/// in <paramref name="waits"/> is longer. A requested payload does not count as a lag, unless the unrequested copy also
+/// arrives, which shows that the request was too early.</para>
+/// <para>In the 64 bits of state of a rumor, bit 0 means that it arrived as a reply, bit 1 that it arrived by repair,
+/// and bit 2 that a reply is still expected. After a reply or a repair, the higher bits hold the expected arrival
+/// time.</para>
 /// </remarks>
 /// <param name="waits">The bounds of the waiting times.</param>
 internal sealed class AnnouncementTable(AnnouncementWaits waits)
@@ -30,16 +33,18 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     private LearnedDelay _answer = new(8, waits.Maximum);
     private bool _wasAnswered;
 
-    /// <summary>Gets a value indicating whether so many rumors are awaited that they stand in queues.</summary>
+    /// <summary>
+    /// Gets a value indicating whether so many rumors are missing that they are probably waiting in queues.
+    /// </summary>
     public bool AreManyAwaited => QueueTime.Of(_announced.Count) > TimeSpan.Zero;
 
-    /// <summary>Gets the present minimum wait for a late payload.</summary>
+    /// <summary>Gets the current minimum wait for a late payload.</summary>
     public TimeSpan DelayIn(IGossipContext context) => DelayOf(waits.Arrival, context);
 
-    /// <summary>Adds an announcement; the first one of a missing rumor starts a timer.</summary>
+    /// <summary>Records an announcement. The first announcement of a missing rumor starts a timer.</summary>
     /// <param name="rumor">The rumor.</param>
-    /// <param name="announcer">The node that has it.</param>
-    /// <param name="hopsLeft">The number of hops after which it should arrive; null if it arrives only on
+    /// <param name="announcer">The node that has the rumor.</param>
+    /// <param name="hopsLeft">The number of hops until the payload should arrive; null if it is sent only on
     /// request.</param>
     /// <param name="context">The group.</param>
     public void Add(in RumorId rumor, NodeId announcer, int? hopsLeft, IGossipContext context)
@@ -70,7 +75,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     }
 
     /// <summary>Handles a timer: chooses an announcer to send a request to, and starts the next timer.</summary>
-    /// <returns>False if no request is due, or too many were sent: repair will fetch the rumor.</returns>
+    /// <returns>False if no request is due, or if too many were sent and the rumor is left to repair.</returns>
     public bool TryChoose(in RumorId rumor, IGossipContext context, out NodeId announcer)
     {
         announcer = default;
@@ -88,7 +93,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
 
         if (context.Now < entry.Due)
         {
-            // An older timer: a request was sent before it expired.
+            // This timer is outdated: a request was sent before it expired.
             return false;
         }
 
@@ -100,8 +105,11 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
         return true;
     }
 
-    /// <summary>Counts consecutive rumors of a fast stream up to the first one that was announced, so that
-    /// <see cref="Complete"/> sees it; all if there is none.</summary>
+    /// <summary>
+    /// Counts consecutive rumors of a fast stream up to and including the first announced rumor, so that
+    /// <see cref="Complete"/> is called for that rumor. Counts all if none was announced. Only every 32nd rumor is
+    /// checked; see <see cref="HeldAnnouncements"/>.
+    /// </summary>
     public int CountUntilAnnounced(in RumorId first, int count)
     {
         const int Every = (int)HeldAnnouncements.Every;
@@ -117,7 +125,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     }
 
     /// <summary>Removes a rumor that has arrived.</summary>
-    /// <returns>Whether to forward it: false if repair fetched it without a request of the strategy.</returns>
+    /// <returns>Whether to forward the rumor; false if repair fetched it without a request from the strategy.</returns>
     public bool Complete(in RumorHeader rumor, IGossipContext context)
     {
         if (_announced.Count == 0 && !rumor.IsRepair)
@@ -147,7 +155,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
         return isAnswer || !rumor.IsRepair;
     }
 
-    /// <summary>Records a payload that this node had already.</summary>
+    /// <summary>Records and classifies a duplicate payload.</summary>
     public DuplicateKind OnDuplicate(in GossipMessage payload, IGossipContext context)
     {
         ref ulong state = ref context.StateOf(payload.Rumor);
@@ -174,7 +182,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     private static TimeSpan MeanLatency(IGossipContext context) =>
         context.Conditions.Latency ?? context.Conditions.LatencyBound;
 
-    /// <summary>Gets a wait of at least some latencies, or longer if learned so.</summary>
+    /// <summary>Gets the timeout: a multiple of the latency, or the learned delay if that is longer.</summary>
     private TimeSpan DelayOf(LatencyMultiple least, IGossipContext context)
     {
         TimeSpan shortest = least.In(context);

@@ -1,12 +1,15 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Rounds after a new rumor, in each of which a node compares digests with a few random peers.</summary>
+/// <summary>
+/// Runs a limited number of gossip rounds after a new rumor. In each round, the node compares digests with a few random
+/// peers.
+/// </summary>
 internal sealed class DigestRounds(TimeSpan interval)
 {
     private readonly DrawnPeers _peers = new();
     private int _remaining;
 
-    /// <summary>Starts the rounds anew.</summary>
+    /// <summary>Starts the rounds, or restarts their count.</summary>
     public void Start(int rounds, IGossipContext context)
     {
         _remaining = rounds;
@@ -16,7 +19,6 @@ internal sealed class DigestRounds(TimeSpan interval)
         }
     }
 
-    /// <summary>Runs a round.</summary>
     public void Run(int peers, IGossipContext context)
     {
         if (_remaining <= 0)

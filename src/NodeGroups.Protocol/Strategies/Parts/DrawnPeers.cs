@@ -1,6 +1,6 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Draws random peers into a buffer that it reuses.</summary>
+/// <summary>Selects random peers for a gossip strategy, and reuses one buffer to avoid allocations.</summary>
 internal sealed class DrawnPeers
 {
     private NodeId[] _peers = new NodeId[4];

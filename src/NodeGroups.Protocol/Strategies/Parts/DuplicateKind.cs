@@ -1,14 +1,18 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Why a payload arrived although it is here already.</summary>
+/// <summary>The reason why a node received a rumor's payload that it already had.</summary>
 internal enum DuplicateKind
 {
-    /// <summary>It took a second route, or was requested and arrived twice: a link is superfluous.</summary>
+    /// <summary>
+    /// The payload took a second route, or arrived both unrequested and as a reply. A link is superfluous.
+    /// </summary>
     Redundant,
 
-    /// <summary>Repair was faster: this is the first copy on the strategy's own route, to be forwarded.</summary>
+    /// <summary>
+    /// Repair was faster. This is the first copy on the strategy's own route, so it must be forwarded.
+    /// </summary>
     FirstOnRoute,
 
-    /// <summary>Repair had requested it: it shows nothing about the links.</summary>
+    /// <summary>Repair requested this copy, so it says nothing about the strategy's links.</summary>
     Repair,
 }

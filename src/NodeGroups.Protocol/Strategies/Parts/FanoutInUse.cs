@@ -2,8 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Computes to how many members a strategy sends, from its own fan-out or the group's.</summary>
-/// <remarks>For a fan-out that was made from a reliability, the loss that this node has measured counts.</remarks>
+/// <summary>
+/// Computes the number of members to which a strategy sends, from the strategy's own fan-out or the group's.
+/// </summary>
+/// <remarks>
+/// A fan-out that is defined by a reliability takes the loss that this node has measured into account.
+/// </remarks>
 internal static class FanoutInUse
 {
     private static readonly RecentResults<(int Members, int Live, double Loss, double Reliability), int> s_rings =
@@ -15,7 +19,9 @@ internal static class FanoutInUse
     public static int PeersOf(Fanout? own, IGossipContext context) =>
         own?.For(MembersOf(context), context.Conditions.Loss) ?? context.Fanout;
 
-    /// <summary>Gets the number of rings on which a node sends: for a reliability fewer than random peers.</summary>
+    /// <summary>
+    /// Gets the number of rings on which a node sends. A given reliability needs fewer rings than random peers.
+    /// </summary>
     /// <param name="own">The strategy's own fan-out; null for the group's.</param>
     /// <param name="context">The group.</param>
     public static int RingsOf(Fanout? own, IGossipContext context) =>
@@ -40,8 +46,10 @@ internal static class FanoutInUse
         return s_rings[(members, live, Math.Max(loss, RouteChoice.UnseenLoss), reliability)];
     }
 
-    /// <summary>Starts with the formula for large groups. In small ones two rings often name the same member, so rings
-    /// are added until the exact model reaches the reliability.</summary>
+    /// <summary>
+    /// Starts with the formula for large groups. In a small group, two rings often have the same successor, so rings
+    /// are added until the exact model reaches the reliability.
+    /// </summary>
     private static int ComputeRings(int members, int live, double loss, double reliability)
     {
         double arrival = (1 - loss) * live / members;
@@ -55,7 +63,9 @@ internal static class FanoutInUse
         return rings;
     }
 
-    /// <summary>Gets the number of members; this node counts, too, if it publishes to a single other one.</summary>
+    /// <summary>
+    /// Gets the number of members. If this node publishes to a group whose only member is another node, both count.
+    /// </summary>
     private static int MembersOf(IGossipContext context)
     {
         int members = context.MemberCount;

@@ -3,31 +3,37 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Holds back most announcements of a fast stream. Bounded.</summary>
+/// <summary>Suppresses most announcements of a fast stream of rumors, for a bounded number of origins.</summary>
 /// <remarks>
-/// The numbers of an origin have no gaps. So a member that receives or requests one rumor learns of the missing ones
-/// before it, and an announcement of every 32nd rumor will do. What is the latest when the round comes is announced
-/// then, as nothing may follow it.
+/// Announcing every rumor of a fast stream is expensive. Sequence numbers have no gaps, so a member that receives or
+/// requests one rumor also learns which earlier rumors it lacks. It is therefore enough to announce every 32nd rumor.
+/// The latest rumor is announced in the next round, because the stream may have ended with it.
 /// </remarks>
 internal sealed class HeldAnnouncements
 {
-    /// <summary>A gap is seen if it is not much longer.</summary>
+    /// <summary>
+    /// The distance between announced rumors. A member detects a gap only if the gap is not much longer.
+    /// </summary>
     public const ulong Every = 32;
 
     private const int Limit = 1024;
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
     private readonly Dictionary<NodeId, RumorHeader> _latest = [];
 
-    /// <summary>Counts consecutive rumors up to the last one whose announcement is not held back; all if there is
-    /// none. So a run is announced once.</summary>
+    /// <summary>
+    /// Counts consecutive rumors up to the last rumor that must be announced, so that a run is announced only once.
+    /// Counts all if none must be announced.
+    /// </summary>
     public static int CountUntilAnnouncement(in RumorId first, int count)
     {
         int held = (int)((first.Sequence + (ulong)count - 1) % Every);
         return held < count ? count - held : count;
     }
 
-    /// <summary>Holds the announcement of a rumor back if others of its origin make it superfluous.</summary>
-    /// <returns>False if it must be sent now.</returns>
+    /// <summary>
+    /// Holds back a rumor's announcement if the announcements of other rumors of its origin make it superfluous.
+    /// </summary>
+    /// <returns>False if the announcement must be sent immediately.</returns>
     public bool TryHold(in RumorHeader rumor, IGossipContext context)
     {
         if (rumor.Id.Sequence % Every == 0 || _latest.Count >= Limit)

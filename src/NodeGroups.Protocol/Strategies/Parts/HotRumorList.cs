@@ -1,19 +1,19 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The rumors that a strategy still sends in its rounds, oldest first. Drops the oldest when full.</summary>
+/// <summary>
+/// The rumors that a strategy still resends in each round (hot rumors), oldest first. When the list is full, it drops
+/// the oldest rumors.
+/// </summary>
 internal sealed class HotRumorList
 {
     private const int Limit = 4096;
     private readonly List<RumorId> _rumors = [];
     private int _kept;
 
-    /// <summary>Gets the number of rumors.</summary>
     public int Count => _rumors.Count;
 
-    /// <summary>Gets a rumor.</summary>
     public RumorId this[int index] => _rumors[index];
 
-    /// <summary>Adds a rumor.</summary>
     public void Add(in RumorId rumor)
     {
         if (_rumors.Count >= Limit)
@@ -24,11 +24,13 @@ internal sealed class HotRumorList
         _rumors.Add(rumor);
     }
 
-    /// <summary>Keeps a rumor beyond the current pass; call it in the order of the indexes.</summary>
+    /// <summary>
+    /// Keeps a rumor after the current pass over the list. Calls must be in ascending order of index.
+    /// </summary>
     public void Keep(int index) => _rumors[_kept++] = _rumors[index];
 
     /// <summary>Ends a pass and removes the rumors that were not kept.</summary>
-    /// <returns>Whether any is left.</returns>
+    /// <returns>Whether any rumor is left.</returns>
     public bool EndPass()
     {
         _rumors.RemoveRange(_kept, _rumors.Count - _kept);

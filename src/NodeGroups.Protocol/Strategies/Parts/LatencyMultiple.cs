@@ -1,11 +1,11 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>A waiting time in multiples of the measured latency.</summary>
+/// <summary>A timeout of a gossip strategy, expressed in multiples of the measured network latency.</summary>
 /// <param name="Means">The multiple of the mean latency.</param>
 /// <param name="Bounds">The multiple of the latency's upper bound.</param>
 internal readonly record struct LatencyMultiple(double Means, double Bounds)
 {
-    /// <summary>Gets the waiting time in a group.</summary>
+    /// <summary>Computes the timeout from a group's current latency.</summary>
     public TimeSpan In(IGossipContext context)
     {
         GossipConditions conditions = context.Conditions;

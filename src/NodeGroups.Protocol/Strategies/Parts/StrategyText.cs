@@ -4,16 +4,17 @@ using System.Globalization;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// The parameters of a strategy as text: <c>name=value</c> for each that differs from its default, a name alone for a
-/// switch, separated by commas. Times are in milliseconds.
+/// Reads and writes the parameters of a gossip strategy as text, such as <c>fanout=3,coin</c>. The text lists
+/// <c>name=value</c> for each parameter that differs from its default, or only the name for a switch. Times are in
+/// milliseconds.
 /// </summary>
 /// <remarks>
-/// One method of the options serves both directions: it passes each parameter through <c>Pass</c>, which either writes
-/// the value and returns it, or returns the value read.
+/// An options type needs only one method for both directions. That method calls <c>Pass</c> for each parameter. When
+/// writing, <c>Pass</c> records the value and returns it. When reading, it returns the value from the text.
 /// </remarks>
 internal sealed class StrategyText
 {
-    /// <summary>More than any value needs: exceptions quote it.</summary>
+    /// <summary>Limits the length of a value, because exceptions quote it. No valid value needs more.</summary>
     private const int ValueLengthLimit = 64;
 
     private readonly string _text = string.Empty;
@@ -22,10 +23,14 @@ internal sealed class StrategyText
     private readonly List<string>? _described;
     private readonly Fanout? _fanout;
 
-    /// <summary>Creates the parameters of a text, which may be a peer's: it is searched, not split.</summary>
+    /// <summary>
+    /// Creates a reader. The text may come from a peer, so it is searched in place instead of being split.
+    /// </summary>
     public StrategyText(string text) => _text = text;
 
-    /// <summary>Sets only the fan-out, which may have no text; null for the strategy's default.</summary>
+    /// <summary>
+    /// Creates a reader that supplies only a fan-out, which may have no text form; null for the strategy's default.
+    /// </summary>
     public StrategyText(Fanout? fanout) => _fanout = fanout;
 
     private StrategyText(List<string>? written, List<string>? described) =>
@@ -49,7 +54,7 @@ internal sealed class StrategyText
         }
     }
 
-    /// <summary>Writes the parameters that a method passes.</summary>
+    /// <summary>Returns the text of the parameters for which a method calls <c>Pass</c>.</summary>
     public static string Write(Func<StrategyText, object> pass)
     {
         List<string> written = [];
@@ -57,8 +62,10 @@ internal sealed class StrategyText
         return string.Join(',', written);
     }
 
-    /// <summary>Returns all parameters that a method passes, with their defaults. N stands for one that the group
-    /// decides, a name alone for a switch.</summary>
+    /// <summary>
+    /// Lists all parameters for which a method calls <c>Pass</c>, with their defaults. <c>N</c> stands for a value that
+    /// the group determines, and a name without a value is a switch.
+    /// </summary>
     public static string Describe(Func<StrategyText, object> pass)
     {
         List<string> described = [];
@@ -66,14 +73,13 @@ internal sealed class StrategyText
         return string.Join(',', described);
     }
 
-    /// <summary>Accepts a parameter without effect.</summary>
+    /// <summary>Accepts a parameter that has no effect.</summary>
     public void Ignore(string name) => _read.Add(name);
 
-    /// <summary>Passes a switch, false by default.</summary>
+    /// <summary>Reads or writes a switch, which is false by default.</summary>
     public bool Pass(string name, bool value) => Pass(
         name, value, false, static text => text.Length == 0 ? true : throw new FormatException(text), static _ => "");
 
-    /// <summary>Passes a count.</summary>
     public int Pass(string name, int value, int defaultValue) => Pass(
         name,
         value,
@@ -81,12 +87,10 @@ internal sealed class StrategyText
         static text => int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture),
         static count => string.Create(CultureInfo.InvariantCulture, $"={count}"));
 
-    /// <summary>Passes a fan-out.</summary>
     [return: NotNullIfNotNull(nameof(defaultValue))]
     public Fanout? Pass(string name, Fanout? value, Fanout? defaultValue) =>
         Pass<Fanout?>(name, value, _fanout ?? defaultValue, Fanout.Parse, static fanout => $"={fanout}");
 
-    /// <summary>Passes a time.</summary>
     public TimeSpan Pass(string name, TimeSpan value, TimeSpan defaultValue) => Pass(
         name,
         value,

@@ -3,18 +3,22 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Gives consecutive rumors of a fast stream the same rings, so that their frames gather on few
-/// connections.</summary>
+/// <summary>
+/// Divides a fast stream into blocks of consecutive rumors that use the same rings, so that their frames can be batched
+/// on a few connections.
+/// </summary>
 /// <remarks>
-/// The origin sends the size of a block with each payload, about as many rumors as it publishes in 100 ms. All members
-/// choose rings by the number of the block instead of that of the rumor. Version 0.1 ignores the size and would choose
-/// others. So the origin uses blocks only while all members are known to be newer.
+/// The origin sends the block size with each payload. A block has about as many rumors as the origin publishes in 100
+/// ms. All members choose rings by the block's number instead of the rumor's number. Version 0.1 ignores the size and
+/// would choose other rings, so the origin uses blocks only while all members are known to be newer.
 /// </remarks>
 internal sealed class StreamBlocks
 {
     private const int FewRumors = 4;
 
-    /// <summary>The smallest step of flow control: an overloaded origin publishes as many between its waits.</summary>
+    /// <summary>
+    /// The smallest step of flow control. An overloaded origin publishes this many rumors between two waits.
+    /// </summary>
     private const int Burst = 8;
     private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_span = TimeSpan.FromMilliseconds(100);
@@ -22,14 +26,14 @@ internal sealed class StreamBlocks
     private int _count;
     private uint _size;
 
-    /// <summary>Returns whether a rumor with a route belongs to a block of a fast stream.</summary>
+    /// <summary>Returns whether a route marks its rumor as part of a block.</summary>
     public static bool IsIn(uint route) => SizeOf(route) > 0;
 
     /// <summary>Computes the hash that selects the rings of a rumor.</summary>
     public static ulong HashOf(in RumorId rumor, ulong route) =>
         RumorHash.Of(rumor with { Sequence = rumor.Sequence >> SizeOf(route) });
 
-    /// <summary>Counts those of consecutive rumors that have the same rings as the first.</summary>
+    /// <summary>Counts how many of the consecutive rumors are in the same block as the first.</summary>
     public static int CountInBlock(in RumorHeader first, int count)
     {
         int size = 1 << SizeOf(first.Route);
@@ -37,7 +41,7 @@ internal sealed class StreamBlocks
     }
 
     /// <summary>Counts a rumor of this node.</summary>
-    /// <returns>The bits of its route that hold the size of its block; 0 if it belongs to none.</returns>
+    /// <returns>The bits of the rumor's route that hold the block size; 0 if the rumor is not in a block.</returns>
     public uint Add(IGossipContext context)
     {
         TimeSpan passed = context.Now - _started;
@@ -57,7 +61,7 @@ internal sealed class StreamBlocks
         return _size << RumorRoute.BlockPosition;
     }
 
-    /// <summary>Ends the blocks until new members have answered.</summary>
+    /// <summary>Stops using blocks after a join, until the new members have replied that they support blocks.</summary>
     public void OnViewChanged(GroupViewChange change) => _size = change.Joined.Count > 0 ? 0 : _size;
 
     private static int SizeOf(ulong route) => (int)((route >> RumorRoute.BlockPosition) & RumorRoute.BlockLimit);

@@ -31,7 +31,7 @@ public sealed record PlumtreeOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(MaximumGraftDelay, MinimumGraftDelay);
     }
 
-    /// <summary>Writes each parameter to a text, or reads it.</summary>
+    /// <summary>Writes each parameter to <paramref name="text"/>, or reads each from it.</summary>
     internal PlumtreeOptions Pass(StrategyText text)
     {
         PlumtreeOptions defaults = new();

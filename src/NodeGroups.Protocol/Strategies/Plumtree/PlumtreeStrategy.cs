@@ -3,26 +3,28 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Epidemic broadcast trees (Leitão, Pereira and Rodrigues, 2007): payloads take eager links, announcements lazy ones.
+/// The Plumtree gossip strategy (Leitão, Pereira and Rodrigues, Epidemic Broadcast Trees, 2007). Payloads travel on
+/// eager links, which form a tree, and announcements travel on the remaining, lazy links.
 /// </summary>
 /// <remarks>
-/// <para>The links lead to this node's successors and predecessors on a few rings, so they are mutual and connect all
-/// members. Each link starts eager. A payload that arrives twice makes its link lazy on both sides; the remaining eager
-/// links form a tree that all origins share. A node requests an announced rumor that does not arrive, which makes that
-/// link eager again.</para>
-/// <para>Beyond the paper: while many rumors are in transit at once, only some of them, selected alike by all nodes,
-/// change links. The copies of one rumor cut a cycle at one place; those of several would cut it at several and leave a
-/// part without payloads. As that happens nevertheless, a node that misses any rumor makes a link eager again, one at a
-/// time: a superfluous one costs some payloads, a missing one delays all. If the first copy of a selected rumor comes
-/// over a lazy link, as it was sent before that, the node asks for further ones: so the links which the last selected
-/// rumor has taken are eager.</para>
-/// <para>Bit 0 of a member's state: the link is lazy.</para>
+/// <para>A node has links to its successors and predecessors on a few rings, so links are mutual and connect all
+/// members. Each link starts eager. A duplicate payload makes its link lazy on both sides (a prune), and the remaining
+/// eager links form a tree that all origins share. If an announced rumor does not arrive, the node requests it, which
+/// makes that link eager again (a graft).</para>
+/// <para>The copies of one rumor break a cycle at one link. Concurrent rumors would break it at several links and
+/// disconnect a part of the tree. So, unlike in the paper, only a sample of the rumors changes links while many are in
+/// flight, and all nodes select the same sample.</para>
+/// <para>The tree can still become disconnected. So any missing rumor can cause a graft, but only one at a time: a
+/// superfluous eager link costs a few payloads, whereas a missing link delays all rumors. The first copy of a selected
+/// rumor can also arrive on a lazy link, if it was sent before the prune. The node then grafts that link, so that all
+/// links that the last selected rumor used are eager.</para>
+/// <para>Bit 0 of a member's state is set if the link is lazy.</para>
 /// </remarks>
 internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
 {
     private const ulong LazyBit = 1;
 
-    /// <summary>Eight latencies, between the mean and the upper bound.</summary>
+    /// <summary>Eight times the latency, taken halfway between its mean and its upper bound.</summary>
     private static readonly LatencyMultiple s_wait = new(Means: 4, Bounds: 4);
 
     private readonly NodeId[] _neighbours = new NodeId[2 * options.Rings];
@@ -32,7 +34,7 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
     private readonly HeldAnnouncements _held = new();
     private MonotonicTime _lastGraft;
 
-    /// <summary>Gets the present minimum wait for an announced rumor.</summary>
+    /// <summary>Gets the current minimum wait for an announced rumor.</summary>
     public TimeSpan GraftDelayIn(IGossipContext context) => _announced.DelayIn(context);
 
     public int CountAlike(in RumorHeader first, int count, IGossipContext context)
@@ -50,7 +52,7 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
             MendLink(rumor.From, rumor.Id, context);
         }
 
-        // An overloaded node gets few new rumors, and an announcement of each would overload its neighbours, too.
+        // An overloaded node receives new rumors slowly, but announcing each rumor would overload its neighbours too.
         bool isHeld = (_pace.IsFast || _announced.AreManyAwaited) && !ChangesLinks(rumor.Id, context) && _held.TryHold(rumor, context);
         Forward(rumor.Id, rumor.From, rumor.Hops, isOnRoute, context, isHeld);
     }
@@ -98,12 +100,12 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
     private bool ChangesLinks(in RumorId rumor, IGossipContext context) =>
         _pace.IsSelected(rumor, GraftDelayIn(context));
 
-    /// <summary>Makes the link eager over which the first copy of a selected rumor has come, on both sides.</summary>
+    /// <summary>Makes a link eager on both sides if the first copy of a selected rumor arrived on it.</summary>
     private void MendLink(NodeId from, in RumorId rumor, IGossipContext context)
     {
         if (IsLazy(from, context) && ChangesLinks(rumor, context))
         {
-            // Number 0 is no rumor, so no payload follows.
+            // No rumor has the sequence number 0, so this graft requests no payload.
             context.StateOf(from) &= ~LazyBit;
             context.Send(from, new GossipMessage(GossipMessageKind.Graft, rumor with { Sequence = 0 }));
         }
@@ -138,8 +140,10 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
         }
     }
 
-    /// <summary>Forwards a rumor. One that only repair has brought is announced on every link: so the part behind a cut
-    /// in the tree learns of it.</summary>
+    /// <summary>
+    /// Forwards a rumor. A rumor that arrived only by repair is announced on every link, so that a disconnected part of
+    /// the tree learns of it.
+    /// </summary>
     private void Forward(
         in RumorId rumor, NodeId from, int hops, bool isOnRoute, IGossipContext context, bool isHeld = false)
     {

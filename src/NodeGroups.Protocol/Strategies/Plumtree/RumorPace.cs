@@ -4,12 +4,12 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Measures the rate of rumors and selects few enough of them that one has mostly arrived everywhere before the next
-/// selected one is published. All nodes select alike.
+/// Measures the rate of rumors, and selects the sample of rumors that may change Plumtree's links. The sample is so
+/// sparse that a selected rumor has usually reached all members before the next is published.
 /// </summary>
 /// <remarks>
-/// Selected is a rumor whose hash ends in as many zero bits as make one of about twice the number of rumors in the time
-/// span. Nodes with different measurements select some more or fewer, never others.
+/// A rumor is selected if its hash ends in enough zero bits. For example, at 8 rumors per time span, four zero bits
+/// select one rumor in 16. Nodes that measure different rates select a subset or superset of each other's samples.
 /// </remarks>
 internal sealed class RumorPace
 {
@@ -20,7 +20,7 @@ internal sealed class RumorPace
     private long _intervalTicks = LongestTicks;
     private MonotonicTime _last;
 
-    /// <summary>Gets a value indicating whether rumors follow each other within few milliseconds.</summary>
+    /// <summary>Gets a value indicating whether rumors arrive less than 5 ms apart on average.</summary>
     public bool IsFast => _intervalTicks < FastTicks;
 
     /// <summary>Counts new rumors.</summary>
@@ -38,10 +38,12 @@ internal sealed class RumorPace
 
     /// <summary>Returns whether a rumor is selected.</summary>
     /// <param name="rumor">The rumor.</param>
-    /// <param name="span">The time in which at most about one rumor is to be selected.</param>
+    /// <param name="span">The time in which at most about one rumor should be selected.</param>
     public bool IsSelected(in RumorId rumor, TimeSpan span) => (RumorHash.Of(rumor) & MaskFor(span)) == 0;
 
-    /// <summary>Counts consecutive rumors up to the first selected one; all if there is none.</summary>
+    /// <summary>
+    /// Counts consecutive rumors up to and including the first selected rumor; all if none is selected.
+    /// </summary>
     public int CountUntilSelected(in RumorId first, int count, TimeSpan span)
     {
         ulong mask = MaskFor(span);
@@ -55,7 +57,11 @@ internal sealed class RumorPace
         return passed + 1;
     }
 
-    /// <remarks>After a rest, the usual weight would need a hundred rumors to notice a stream, and would select them all.</remarks>
+    /// <summary>Updates the moving average of the interval between rumors.</summary>
+    /// <remarks>
+    /// After an idle period, the average adapts faster. With the usual weight, it would take a hundred rumors to detect
+    /// a stream, and all of them would be selected.
+    /// </remarks>
     private void Add(long passed) =>
         _intervalTicks += (passed - _intervalTicks) / (_intervalTicks > Weight * Math.Max(passed, FastTicks) ? 2 : Weight);
 

@@ -27,7 +27,7 @@ public sealed record PushForeverOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(HotTime, TimeSpan.Zero);
     }
 
-    /// <summary>Writes each parameter to a text, or reads it.</summary>
+    /// <summary>Writes each parameter to <paramref name="text"/>, or reads each from it.</summary>
     internal PushForeverOptions Pass(StrategyText text)
     {
         PushForeverOptions defaults = new();

@@ -3,10 +3,12 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Each node sends a new rumor to random members in every round of its hot time (infect-forever; Frieze and Grimmett,
-/// 1985; Pittel, 1987).
+/// The gossip strategy in which each node sends a new rumor to random members in every round, for a fixed hot time
+/// (infect-forever; Frieze and Grimmett, 1985; Pittel, 1987).
 /// </summary>
-/// <remarks>State of a rumor: bit 0, it is hot; above, the ticks at which its hot time ends.</remarks>
+/// <remarks>
+/// Bit 0 of a rumor's state is set if the rumor is hot. The higher bits hold the end of its hot time in ticks.
+/// </remarks>
 internal sealed class PushForeverStrategy(PushForeverOptions options) : IRepeatsCopies
 {
     private readonly HotRumorList _hot = new();

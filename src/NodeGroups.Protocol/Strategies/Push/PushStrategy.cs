@@ -2,10 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Each node sends a new rumor once to random members (infect-and-die).</summary>
+/// <summary>The gossip strategy in which each node sends a new rumor once to random members (infect-and-die).</summary>
 /// <remarks>
-/// A node keeps the drawn members for some milliseconds, so that the frames of a stream gather on few connections. As
-/// each node draws by itself, a rumor reaches as many members as with a draw for each rumor.
+/// A node reuses the selected members for 10 ms, so that the frames of a stream can be batched on a few connections.
+/// Nodes select independently, so a rumor reaches as many members as with a new selection for each rumor.
 /// </remarks>
 internal sealed class PushStrategy(Fanout? fanout) : IRunAware
 {

@@ -26,7 +26,7 @@ public sealed record PushPullOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(RoundInterval, TimeSpan.Zero);
     }
 
-    /// <summary>Writes each parameter to a text, or reads it.</summary>
+    /// <summary>Writes each parameter to <paramref name="text"/>, or reads each from it.</summary>
     internal PushPullOptions Pass(StrategyText text)
     {
         PushPullOptions defaults = new();

@@ -1,8 +1,8 @@
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Sends a new rumor to random members, then compares digests with random members for a few rounds, to fetch what the
-/// first copies missed (Karp, Schindelhauer, Shenker and Vöcking, 2000).
+/// The gossip strategy that sends a new rumor to random members, then compares digests with random members for a few
+/// rounds, to fetch what the first copies missed (Karp, Schindelhauer, Shenker and Vöcking, 2000).
 /// </summary>
 internal sealed class PushPullStrategy(PushPullOptions options) : IGossipStrategy
 {

@@ -1,10 +1,13 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Each node sends a new rumor once to its successors on as many rings as the fan-out.</summary>
+/// <summary>
+/// The gossip strategy in which each node sends a new rumor once to its successors on several rings. The fan-out is the
+/// number of rings.
+/// </summary>
 /// <remarks>
-/// All nodes compute the same rings, so each member is the target of exactly as many nodes as the fan-out, and none is
-/// missed by chance. The copies of the origin are confirmed: see <see cref="RingStart"/>. In a fast stream they are
-/// not, as the next rumor shows which ones are missing.
+/// All nodes compute the same rings, so each member is the target of exactly as many nodes as the fan-out, and no
+/// member is missed by chance. The origin's copies are acknowledged (see <see cref="RingStart"/>), except in a fast
+/// stream, where the next rumor reveals a gap.
 /// </remarks>
 internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
 {

@@ -3,20 +3,23 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Confirms the first copies on rings, because a rumor spreads only if some of them arrive. If most do not, the origin
-/// sends as many again.
+/// Protects the first hop of a rumor that travels on rings. Receivers acknowledge the origin's copies, and the origin
+/// sends more copies if most are not acknowledged.
 /// </summary>
 /// <remarks>
-/// A node that receives a rumor from its origin announces it there. If fewer than half of the copies are confirmed
-/// within a round trip and a margin, the origin sends as many on further rings. The state of a rumor at its origin
-/// counts the confirmations in bits 0 to 31 and holds the route above.
+/// A rumor spreads only if some of the origin's copies arrive. A receiver acknowledges such a copy by announcing the
+/// rumor back to the origin. If fewer than half of the copies are acknowledged within a round trip plus a margin, the
+/// origin sends the same number again on other rings. At the origin, bits 0 to 31 of the rumor's state count the
+/// acknowledgements, and the higher bits hold the route.
 /// </remarks>
 internal static class RingStart
 {
     private const int RouteShift = 32;
     private static readonly LatencyMultiple s_patience = new(Means: 2, Bounds: 0.25);
 
-    /// <summary>Starts to wait for confirmations at the origin; at a receiver of a first copy, confirms it.</summary>
+    /// <summary>
+    /// At the origin, starts the wait for acknowledgements. At a receiver of the origin's copy, acknowledges the copy.
+    /// </summary>
     /// <param name="rumor">The new rumor, already sent to the successors.</param>
     /// <param name="copies">The number of rings on which its origin sends it.</param>
     /// <param name="route">The number that the origin sends with the payload.</param>
@@ -39,11 +42,13 @@ internal static class RingStart
         }
     }
 
-    /// <summary>Gets the route of a rumor of this node that awaits confirmations; else the default.</summary>
+    /// <summary>
+    /// Gets the route of a local rumor that awaits acknowledgements; the default value for any other rumor.
+    /// </summary>
     public static RumorRoute RouteOf(in RumorId rumor, IGossipContext context) =>
         RumorRoute.TryRead(context.StateOf(rumor) >> RouteShift, out RumorRoute route) ? route : default;
 
-    /// <summary>Handles a confirmation, or the end of the wait for them, of a rumor of this node.</summary>
+    /// <summary>Handles an acknowledgement, or the timeout, for a rumor that this node published.</summary>
     public static void OnMessage(in GossipMessage message, int copies, RingReach reach, IGossipContext context)
     {
         ref ulong state = ref context.StateOf(message.Rumor);

@@ -2,24 +2,27 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Where the successors of a node are in a large group.</summary>
+/// <summary>Which members can be a node's successors on the rings of a large group.</summary>
 internal enum RingReach
 {
-    /// <summary>At another distance for each rumor, so that every member is a successor now and then.</summary>
+    /// <summary>Any member. The distance on the ring differs for each rumor.</summary>
     Anywhere,
 
-    /// <summary>Among its <see cref="Gossip.Neighbours"/>, to which it has connections.</summary>
+    /// <summary>Only the node's <see cref="Gossip.Neighbours"/>, to which it already has connections.</summary>
     Neighbours,
 }
 
-/// <summary>
-/// Sends to this node's successors on pseudo-random rings. The rumor's id selects the rings and the distance to the
-/// successor, so that a node with dead predecessors for one rumor has others for the next, or in a fast stream for the
-/// next block: see <see cref="StreamBlocks"/>.
-/// </summary>
+/// <summary>Sends a rumor's payload to this node's successors on pseudo-random rings of the members.</summary>
+/// <remarks>
+/// The rumor's ID selects the rings and the distance to the successor. So a node whose predecessors for one rumor are
+/// dead has other predecessors for the next rumor, or for the next block of a fast stream (see
+/// <see cref="StreamBlocks"/>).
+/// </remarks>
 internal static class RingSuccessors
 {
-    /// <summary>Sends a payload to the successors on some rings, or to all members if there are not more.</summary>
+    /// <summary>
+    /// Sends a payload to the successors on several rings, or to all members if <see cref="IsToAll"/> is true.
+    /// </summary>
     public static void Send(in GossipMessage payload, int rings, RingReach reach, IGossipContext context)
     {
         if (IsToAll(rings, context))
@@ -32,14 +35,16 @@ internal static class RingSuccessors
         }
     }
 
-    /// <summary>Returns whether there are at least as many rings as other members, so that all are sent to.</summary>
+    /// <summary>
+    /// Returns whether there are at least as many rings as other members, in which case every member gets a copy.
+    /// </summary>
     public static bool IsToAll(int rings, IGossipContext context) => rings >= context.MemberCount - 1;
 
     /// <summary>Sends a payload to the successors on a range of the rumor's rings.</summary>
     /// <param name="payload">The payload.</param>
-    /// <param name="first">The first ring, in the rumor's own count.</param>
-    /// <param name="end">The ring after the last one.</param>
-    /// <param name="reach">Where the successors are.</param>
+    /// <param name="first">The index of the first ring, among the rings that the rumor selects.</param>
+    /// <param name="end">The exclusive end of the range.</param>
+    /// <param name="reach">Which members can be successors.</param>
     /// <param name="context">The group; at least two members.</param>
     public static void SendOn(in GossipMessage payload, int first, int end, RingReach reach, IGossipContext context)
     {
@@ -60,8 +65,10 @@ internal static class RingSuccessors
         }
     }
 
-    /// <summary>Gets the distance to the successor: one that shares no divisor with the number of members, or the ring
-    /// would split into several.</summary>
+    /// <summary>
+    /// Gets the distance to the successor. It is coprime to the number of members, because the ring would otherwise
+    /// split into several cycles.
+    /// </summary>
     /// <param name="hash">Selects the distance.</param>
     /// <param name="count">The number of members; at least 2.</param>
     internal static int StepOf(ulong hash, int count)

@@ -2,15 +2,19 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>For how long feedback has lately kept coming after it had ended a rumor.</summary>
-/// <remarks>Each round within that time has sent a needless copy. In a stream, those copies delay the feedback further, so
-/// the rounds have to slow down.</remarks>
+/// <summary>Estimates how long feedback keeps arriving after rumor mongering has stopped sending a rumor.</summary>
+/// <remarks>
+/// Late feedback means that each round during the lag sent a needless copy. In a stream, those copies delay the
+/// feedback further, so the strategy lengthens its round interval to this lag.
+/// </remarks>
 internal struct FeedbackLag
 {
-    /// <summary>A lag fades evenly, and is forgotten after so many times its length.</summary>
+    /// <summary>A lag decays linearly, and reaches zero after this multiple of its length.</summary>
     private const int Memory = 8;
 
-    /// <summary>Later feedback comes from a member that has paused, and shows no queue.</summary>
+    /// <summary>
+    /// The longest lag that counts. Later feedback comes from a member that was paused, and does not indicate a queue.
+    /// </summary>
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(1);
 
     private MonotonicTime _forgottenAt;

@@ -45,7 +45,7 @@ public sealed record RumorMongeringOptions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(RoundInterval, TimeSpan.Zero);
     }
 
-    /// <summary>Writes each parameter to a text, or reads it.</summary>
+    /// <summary>Writes each parameter to <paramref name="text"/>, or reads each from it.</summary>
     internal RumorMongeringOptions Pass(StrategyText text)
     {
         RumorMongeringOptions defaults = new();

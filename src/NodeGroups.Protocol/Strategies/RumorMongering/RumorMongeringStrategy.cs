@@ -3,14 +3,16 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Each node sends a new rumor to random members in rounds until it loses interest (Demers et al., Epidemic Algorithms
-/// for Replicated Database Maintenance, 1987).
+/// The gossip strategy in which each node sends a new rumor to random members in rounds, until it loses interest
+/// (Demers et al., Epidemic Algorithms for Replicated Database Maintenance, 1987).
 /// </summary>
 /// <remarks>
-/// With feedback and without a coin, K consecutive useless contacts end it; a contact without feedback until the next
-/// round counts as useful. A node sends a rumor at once when it is new, and in at most 64 rounds. State of a rumor: bit
-/// 0, it is hot; bit 1, feedback arrived since the last round; from bit 8 the contacts counted, from bit 32 the rounds.
-/// Once feedback has ended it: bit 2, and from bit 8 the millisecond of that.
+/// <para>A node sends a new rumor immediately, and in at most 64 rounds. With feedback and without a coin, it stops
+/// after K consecutive contacts that already had the rumor. A contact that sends no feedback before the next round
+/// counts as useful.</para>
+/// <para>In a rumor's state, bit 0 means that the rumor is hot, and bit 1 that feedback has arrived since the last
+/// round. Bits 8 to 31 count contacts, and the higher bits count rounds. Once feedback has stopped the rumor, bit 2 is
+/// set, and the bits from 8 hold the time of that in milliseconds.</para>
 /// </remarks>
 internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IRepeatsCopies
 {

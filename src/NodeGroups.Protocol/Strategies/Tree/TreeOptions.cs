@@ -40,7 +40,7 @@ public sealed record TreeOptions
         ArgumentOutOfRangeException.ThrowIfLessThan(MaximumRequestDelay, MinimumRequestDelay);
     }
 
-    /// <summary>Writes each parameter to a text, or reads it.</summary>
+    /// <summary>Writes each parameter to <paramref name="text"/>, or reads each from it.</summary>
     internal TreeOptions Pass(StrategyText text)
     {
         TreeOptions defaults = new();

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// The common part of strategies with a computed tree: forwards rumors, and requests announced ones that the tree does
-/// not bring in time.
+/// The logic that the strategies Tree and Auto share. It forwards rumors along a computed tree, and requests announced
+/// rumors that the tree does not deliver in time.
 /// </summary>
 internal sealed class TreePart(TreeOptions options)
 {
@@ -24,7 +24,7 @@ internal sealed class TreePart(TreeOptions options)
         return HeldAnnouncements.CountUntilAnnouncement(first.Id, _announced.CountUntilAnnounced(first.Id, count));
     }
 
-    /// <summary>Forwards a rumor along its tree. Announces few rumors of a fast stream.</summary>
+    /// <summary>Forwards a rumor along its tree. In a fast stream, it announces only a few of the rumors.</summary>
     public void Forward(in RumorHeader rumor, in TreePass pass, IGossipContext context)
     {
         bool isHeld = pass.Announcements > 0 && !pass.IsLate && StreamBlocks.IsIn(pass.Route)
@@ -33,7 +33,7 @@ internal sealed class TreePart(TreeOptions options)
         TreeStart.OnRumor(rumor, pass, context);
     }
 
-    /// <summary>Announces the last rumors of fast streams.</summary>
+    /// <summary>Announces the latest rumor of each fast stream.</summary>
     public void OnRound(int announcements, IGossipContext context)
     {
         foreach (RumorHeader rumor in _held.TakeAll())

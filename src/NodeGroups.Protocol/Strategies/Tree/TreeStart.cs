@@ -3,14 +3,16 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Confirms the first copies along a tree, because each carries a rumor to a large share of the members. If a child
-/// does not answer, the origin sends to that child's children.
+/// Protects the first hop of a rumor that travels along a tree. If a child of the origin does not acknowledge its copy,
+/// the origin sends the rumor to that child's children.
 /// </summary>
 /// <remarks>
-/// A node that receives a rumor from its origin announces it there. The origin waits for a round trip and a margin;
-/// without it, that part of the tree would wait for announcements. A child that was only slow costs a few superfluous
-/// copies, so this happens only where the children's children are few among the members. The state of a rumor at its
-/// origin holds the confirmed children in bits 0 to 23, the number of children in bits 24 to 31, and the route above.
+/// <para>Each copy from the origin serves a large subtree, which would have to wait for announcements if the copy were
+/// lost. A child acknowledges its copy by announcing the rumor back to the origin, which waits for a round trip plus a
+/// margin. A child that was only slow causes superfluous copies. So the rule applies only if the group has at least 64
+/// members per grandchild of the origin: for example, from 1,024 members with 4 children per node.</para>
+/// <para>At the origin, bits 0 to 23 of the rumor's state mark the children that have acknowledged, bits 24 to 31 hold
+/// the number of children, and the higher bits hold the route.</para>
 /// </remarks>
 internal static class TreeStart
 {
@@ -20,11 +22,15 @@ internal static class TreeStart
     private const ulong ChildrenMask = 0xFF;
     private static readonly LatencyMultiple s_patience = new(Means: 2, Bounds: 0.1);
 
-    /// <summary>Returns whether a rumor is a first copy in a group that is large enough for some tree.</summary>
+    /// <summary>
+    /// Returns whether a copy comes directly from the origin, in a group that may be large enough for acknowledgements.
+    /// </summary>
     public static bool MayConfirm(in RumorHeader rumor, IGossipContext context) =>
         rumor.From == rumor.Id.Origin && !rumor.IsRepair && context.MemberCount >= MembersForEach;
 
-    /// <summary>Starts to wait for confirmations at the origin; at a receiver of a first copy, confirms it.</summary>
+    /// <summary>
+    /// At the origin, starts the wait for acknowledgements. At a receiver of the origin's copy, acknowledges the copy.
+    /// </summary>
     public static void OnRumor(in RumorHeader rumor, in TreePass pass, IGossipContext context)
     {
         long children = pass.Children;
@@ -46,7 +52,7 @@ internal static class TreeStart
         }
     }
 
-    /// <summary>Handles a confirmation, or the end of the wait for them, of a rumor of this node.</summary>
+    /// <summary>Handles an acknowledgement, or the timeout, for a rumor that this node published.</summary>
     public static void OnMessage(NodeId from, in GossipMessage message, IGossipContext context)
     {
         ref ulong state = ref context.StateOf(message.Rumor);

@@ -1,14 +1,14 @@
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Sends payloads along a tree that all members compute alike, another one for each rumor, and announcements to a few
-/// other members.
+/// The gossip strategy that sends each payload along a tree, and announces it to a few other members. All members
+/// compute the same tree, which differs from rumor to rumor.
 /// </summary>
 /// <remarks>
-/// See <see cref="TreePath"/> for the tree. As it differs between rumors, all members take their share of the load. A
-/// node announces a rumor to its successors on the next rings; a member that receives an announcement requests the
-/// payload once the tree should have brought it. Children of a node that receives a rumor late get an announcement, as
-/// most have requested it from others.
+/// <see cref="TreePath"/> defines the tree. Because the tree varies, all members share the load. A node announces a
+/// rumor to its successors on the next rings, and they request the payload if the tree does not deliver it in time. A
+/// node that receives a rumor late sends its children only an announcement, because most of them have already requested
+/// the rumor elsewhere.
 /// </remarks>
 internal sealed class TreeStrategy(TreeOptions options) : IRunAware
 {
