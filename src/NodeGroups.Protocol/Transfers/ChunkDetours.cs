@@ -2,13 +2,21 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Searches for another holder of chunks that are overdue, but may stand in a queue.</summary>
-/// <remarks>A broken link looks like a long queue, so nothing tells whether such a chunk will ever come. But a copy on a
-/// free way adds to no queue. So one random member after the other has its way tested, and is asked for the list of its
-/// chunks if that is free. The origin is left out, because its upload is what the trees are to spare.</remarks>
+/// <summary>
+/// Searches for another member that holds overdue chunks of a large payload, while those chunks may still be waiting in
+/// a queue.
+/// </summary>
+/// <remarks>
+/// A broken link looks like a long queue, so the node cannot know whether an overdue chunk will ever arrive. A second
+/// request could make a queue longer, but it is harmless on an uncongested route. So the node tests the routes to
+/// random members, one at a time, and requests a member's list of chunks if its route is uncongested. The origin is
+/// excluded, because the trees exist to spare its upload.
+/// </remarks>
 internal sealed class ChunkDetours(ITransferGroup group, MachineSettings settings, LostChunks lost, Func<Peer> draw)
 {
-    /// <summary>For how many repair intervals a candidate's way is tested. That covers a round trip between continents.</summary>
+    /// <summary>
+    /// How many repair intervals the test of a candidate's route lasts. This covers a round trip between continents.
+    /// </summary>
     private const int TestIntervals = 4;
 
     private Peer _candidate;

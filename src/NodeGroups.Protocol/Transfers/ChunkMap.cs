@@ -1,21 +1,18 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>A set of chunks of one payload.</summary>
+/// <summary>A bitmap that represents a set of chunks of one large payload.</summary>
 internal sealed class ChunkMap(int count)
 {
     private readonly ulong[] _words = new ulong[(count + 63) / 64];
 
-    /// <summary>Gets the number of chunks in the set.</summary>
     public int SetCount { get; private set; }
 
-    /// <summary>Gets a value indicating whether every chunk is in the set.</summary>
     public bool IsFull => SetCount == count;
 
-    /// <summary>Returns whether a chunk is in a set; see <see cref="ToWords"/>.</summary>
+    /// <summary>Returns whether a chunk is in a set that has the format of <see cref="ToWords"/>.</summary>
     public static bool Has(IReadOnlyList<ulong> words, int chunk) =>
         chunk >> 6 < words.Count && (words[chunk >> 6] >> (chunk & 63) & 1) != 0;
 
-    /// <summary>Returns whether a chunk is in the set.</summary>
     public bool Has(int chunk) => (_words[chunk >> 6] >> (chunk & 63) & 1) != 0;
 
     /// <summary>Adds a chunk; returns false if it was in the set.</summary>
@@ -40,7 +37,6 @@ internal sealed class ChunkMap(int count)
         }
     }
 
-    /// <summary>Removes every chunk.</summary>
     public void Clear()
     {
         Array.Clear(_words);

@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The service of one payload to other members: who waits for a chunk, who was sent how many, and which ones
-/// the origin offers.</summary>
+/// <summary>
+/// The state for serving one large payload to other members: which members wait for a chunk, how many chunks each
+/// member was sent, and which chunks the origin currently offers.
+/// </summary>
 internal sealed class ChunkOffers(ChunkStore chunks, int count)
 {
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
@@ -14,15 +16,18 @@ internal sealed class ChunkOffers(ChunkStore chunks, int count)
     private readonly (NodeId To, MonotonicTime Since, TimeSpan Pause)[] _given =
         new (NodeId To, MonotonicTime Since, TimeSpan Pause)[chunks.Held.IsFull ? count : 0];
 
-    /// <summary>Gets the chunks of an own payload that were sent at least once; null for those of others. A payload is
-    /// this node's own if all of it is here from the start.</summary>
+    /// <summary>
+    /// Gets the chunks that were sent at least once, if this node published the payload; otherwise null. A payload
+    /// counts as published here if it is complete from the start.
+    /// </summary>
     public ChunkMap? Sent { get; } = chunks.Held.IsFull ? new ChunkMap(count) : null;
 
-    /// <summary>
-    /// Returns whether a member that requests strays gets a chunk from here. After the origin has sent a chunk to one
-    /// member it refuses others for a while, twice as long each time: they can get it from that one. Otherwise all
-    /// would turn to the origin, which has everything first, whenever the trees are slow.
-    /// </summary>
+    /// <summary>Returns whether this node offers a chunk to a member that requests it outside the trees.</summary>
+    /// <remarks>
+    /// The origin has every chunk first, so all members would request from it whenever the trees are slow. After the
+    /// origin has sent a chunk to one member, it therefore refuses other members for a time, which doubles from 1 to 16
+    /// seconds. They can fetch the chunk from the first member.
+    /// </remarks>
     public bool Includes(int chunk, NodeId to, GossipMembers members, MonotonicTime now)
     {
         if (Sent is null)
@@ -34,7 +39,7 @@ internal sealed class ChunkOffers(ChunkStore chunks, int count)
         return last == to || now - since >= pause || members.IndexOf(last) < 0;
     }
 
-    /// <summary>Gets the chunks that a member which requests strays gets from here.</summary>
+    /// <summary>Gets the bitmap of the chunks that this node offers to a member outside the trees.</summary>
     public ulong[] ToWords(NodeId to, GossipMembers members, MonotonicTime now)
     {
         ChunkMap offered = new(count);
@@ -50,7 +55,7 @@ internal sealed class ChunkOffers(ChunkStore chunks, int count)
     }
 
     /// <summary>Registers a member that waits for a chunk.</summary>
-    /// <returns>False if it waits for too many.</returns>
+    /// <returns>False if the member already waits for too many chunks.</returns>
     public bool TryWait(NodeId member, int chunk)
     {
         int waiting = _waiting.GetValueOrDefault(member);
@@ -90,7 +95,7 @@ internal sealed class ChunkOffers(ChunkStore chunks, int count)
     }
 
     /// <summary>Records that a chunk is sent to a member.</summary>
-    /// <returns>False if that member was sent the whole payload many times.</returns>
+    /// <returns>False if the member has already been sent about eight times the whole payload.</returns>
     public bool TrySend(NodeId member, int chunk, MonotonicTime now)
     {
         int served = _served.GetValueOrDefault(member);

@@ -2,11 +2,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The pulls of one payload that one peer answers with the list of the chunks that it holds: queries, which
-/// request the chunk after the last, and requests for strays.</summary>
+/// <summary>
+/// Matches the chunk lists that one peer sends for one large payload to the requests that caused them.
+/// </summary>
 /// <remarks>
-/// A list does not name its pull, so lists are matched to pulls by their order. After a loss, a list is taken for that
-/// of an earlier pull, and so says less than it could, until the next chunk arrives.
+/// A peer replies with the list of its chunks to two kinds of request: a query, which names the chunk after the last,
+/// and a request for strays (chunks that the trees did not deliver). A list does not identify its request, so lists are
+/// matched in order. After a lost message, lists are attributed to earlier requests, and so prove less than they could,
+/// until the next chunk arrives.
 /// </remarks>
 internal sealed class ChunkQueries
 {
@@ -16,14 +19,14 @@ internal sealed class ChunkQueries
     /// <summary>Gets when the last query was sent.</summary>
     public MonotonicTime Sent { get; private set; }
 
-    /// <summary>Gets how many queries were sent since the payload last made progress.</summary>
+    /// <summary>Gets the number of queries sent since a chunk of the payload last arrived.</summary>
     public int InARow { get; private set; }
 
-    /// <summary>Gets a value indicating whether a pull awaits a list.</summary>
+    /// <summary>Gets a value indicating whether a request still awaits its list.</summary>
     public bool IsListDue => _unanswered.Count > 0;
 
     /// <summary>Records a query.</summary>
-    /// <param name="lastRequest">The order of the last request to the peer.</param>
+    /// <param name="lastRequest">The <see cref="ChunkRequest.Order"/> of the last chunk request to the peer.</param>
     /// <param name="lastProgress">When a chunk of the payload last arrived.</param>
     /// <param name="now">The present time.</param>
     public void OnQuery(long lastRequest, MonotonicTime lastProgress, MonotonicTime now)
@@ -33,10 +36,12 @@ internal sealed class ChunkQueries
         Sent = now;
     }
 
-    /// <summary>Records a request for strays, with the order of the last request before it.</summary>
+    /// <summary>Records a request for strays, with the number of the last chunk request before it.</summary>
     public void OnStraysRequested(long lastRequest) => Expect(lastRequest, isQuery: false);
 
-    /// <summary>Records the answer to a request: the lists for all pulls before it have arrived or are lost.</summary>
+    /// <summary>
+    /// Records the reply to a chunk request. The lists for all earlier requests have then arrived or are lost.
+    /// </summary>
     public void OnChunk(long order)
     {
         while (_unanswered.TryPeek(out (long LastRequest, bool IsQuery) pull) && pull.LastRequest < order)
@@ -46,7 +51,8 @@ internal sealed class ChunkQueries
     }
 
     /// <summary>Records a list of chunks from the peer.</summary>
-    /// <returns>The order of the last request before the query that it answers; null if it answers none.</returns>
+    /// <returns>The number of the last chunk request before the matching query; null if the list matches no
+    /// query.</returns>
     public long? OnList() =>
         _unanswered.TryDequeue(out (long LastRequest, bool IsQuery) pull) && pull.IsQuery ? pull.LastRequest : null;
 

@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Sends chunks to the members of a group that request them: at once, or as soon as they arrive.</summary>
+/// <summary>
+/// Sends the chunks of large payloads to the group members that request them, immediately or as soon as the chunks
+/// arrive at this node.
+/// </summary>
 internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, IEffects effects)
 {
     private const int EarlyPullLimit = 1024;
@@ -30,7 +33,9 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
         }
     }
 
-    /// <summary>Answers a request: with the chunks that are here, and with others when they arrive.</summary>
+    /// <summary>
+    /// Sends the requested chunks that this node has. If the requester waits, the other chunks follow when they arrive.
+    /// </summary>
     private void Serve(Transfer transfer, NodeId to, GossipChunkPull pull, MonotonicTime now)
     {
         GossipMembers members = group.Members;
@@ -50,7 +55,8 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
         {
             if (chunk >= transfer.Description.ChunkCount)
             {
-                // The digest has answered a query whether this node is running; see SilentParents.
+                // The index after the last chunk is a liveness query, to which the digest was the reply; see
+                // SilentParents.
                 counters.MessagesDropped += pull.Waits || chunk > transfer.Description.ChunkCount ? 1 : 0;
             }
             else if (pull.Waits
@@ -74,7 +80,9 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
         }
     }
 
-    /// <summary>Answers the requests that came before a payload was announced, or had memory.</summary>
+    /// <summary>
+    /// Serves the requests that arrived before the payload was announced, or before memory was reserved for it.
+    /// </summary>
     public void ServeEarlyPulls(Transfer transfer, MonotonicTime now)
     {
         foreach ((NodeId from, GossipChunkPull pull) in _earlyPulls.FindAll(early => IsFor(early.Pull, transfer)))
@@ -88,7 +96,6 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
     /// <summary>Forgets the requests that wait for a payload.</summary>
     public void ForgetEarlyPulls(Transfer transfer) => _earlyPulls.RemoveAll(early => IsFor(early.Pull, transfer));
 
-    /// <summary>Forgets all requests.</summary>
     public void Clear() => _earlyPulls.Clear();
 
     private static bool IsFor(GossipChunkPull pull, Transfer transfer) => (pull.Origin, pull.Sequence) == transfer.Key;

@@ -1,10 +1,12 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The chunks of one payload that are here. Memory grows with what has arrived: an announcement alone takes
-/// none.</summary>
+/// <summary>
+/// Stores the chunks of one large payload that this node has. Memory is allocated only as chunks arrive, so an
+/// announcement alone cannot cause a large allocation.
+/// </summary>
 internal sealed class ChunkStore
 {
-    /// <summary>Once one part in this many has arrived, memory for the whole payload is allocated.</summary>
+    /// <summary>The buffer for the whole payload is allocated once 1/<see cref="Share"/> of it has arrived.</summary>
     private const int Share = 4;
 
     private readonly LargeDescription _description;
@@ -12,14 +14,13 @@ internal sealed class ChunkStore
     private Memory<byte> _buffer;
     private long _received;
 
-    /// <summary>Creates an empty store.</summary>
     public ChunkStore(LargeDescription description)
     {
         _description = description;
         Held = new ChunkMap(description.ChunkCount);
     }
 
-    /// <summary>Creates the store of a payload that is published here.</summary>
+    /// <summary>Creates the store of a payload that this node publishes.</summary>
     public ChunkStore(LargeDescription description, ReadOnlyMemory<byte> payload)
         : this(description)
     {
@@ -27,16 +28,18 @@ internal sealed class ChunkStore
         Held.Fill();
     }
 
-    /// <summary>Gets which chunks are here.</summary>
+    /// <summary>Gets the set of stored chunks.</summary>
     public ChunkMap Held { get; }
 
-    /// <summary>Gets a value indicating whether at least a quarter of the payload has arrived.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the whole buffer is allocated, because a quarter of the payload has arrived.
+    /// </summary>
     public bool IsGrown => !Payload.IsEmpty;
 
-    /// <summary>Gets the payload; valid once every chunk is here.</summary>
+    /// <summary>Gets the payload, which is valid once every chunk has arrived.</summary>
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
-    /// <summary>Gets a chunk that is here.</summary>
+    /// <summary>Gets a stored chunk.</summary>
     public ReadOnlyMemory<byte> this[int chunk] =>
         IsGrown ? Payload[_description.PlaceOf(chunk)] : _parts[chunk];
 

@@ -2,19 +2,25 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>How many bytes of chunks this node may await from all parents together. The size follows the delay of the
-/// answers, so that a distant link stays full, and probes do not wait long behind chunks on a slow one.</summary>
-/// <param name="chunksPerPeer">The most chunks from one peer.</param>
+/// <summary>
+/// Limits the bytes of large payloads that this node has requested, but not yet received, from all its parents in a
+/// group.
+/// </summary>
+/// <remarks>
+/// A small window leaves a long-distance link idle, and a large window makes membership probes wait behind chunks on a
+/// slow link. So the size follows the delay of the replies (delay-based congestion control).
+/// </remarks>
+/// <param name="chunksPerPeer">The maximum number of outstanding chunks per peer.</param>
 internal sealed class ChunkWindow(int chunksPerPeer)
 {
     private const int SmallestBytes = 64 << 10;
     private const int FirstBytes = 256 << 10;
     private const int LargestBytes = 8 << 20;
 
-    /// <summary>A peer's other messages need room in its send queue, too.</summary>
+    /// <summary>The limit per peer, which leaves space for other messages in the peer's send queue.</summary>
     private const int BytesPerPeer = 1 << 20;
 
-    /// <summary>A request and its answer each pass the pool's queue.</summary>
+    /// <summary>A request and its reply each wait once in the thread pool's queue.</summary>
     private const int OwnDelaysPerAnswer = 2;
 
     private readonly DelayWindow _window = new(SmallestBytes, FirstBytes, LargestBytes);
@@ -26,7 +32,9 @@ internal sealed class ChunkWindow(int chunksPerPeer)
     public void Divide(int parents, int chunkBytes) =>
         Chunks = Math.Clamp(Math.Min(BytesPerPeer, _window.Bytes / parents) / chunkBytes, 1, chunksPerPeer);
 
-    /// <summary>Records how long a chunk has been under way. What it has waited in this process shows no queue on a link, and a
-    /// starved node needs a larger window to keep up.</summary>
+    /// <summary>
+    /// Records the time from a request to its chunk. Time spent waiting in this process is excluded: it does not
+    /// indicate a queue on a link, and a starved node needs a larger window to keep up.
+    /// </summary>
     public void OnAnswer(int bytes, TimeSpan delay, TimeSpan ownDelay) => _window.OnAnswer(bytes, delay, excused: OwnDelaysPerAnswer * ownDelay);
 }

@@ -2,37 +2,44 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>A group as its large payloads need it: spreads their descriptions and delivers them.</summary>
+/// <summary>
+/// The services of a gossip group that the transfer of large payloads needs: its members, the publication of a
+/// payload's description, and the delivery of the complete payload.
+/// </summary>
 internal interface ITransferGroup
 {
-    /// <summary>Gets the name.</summary>
     GroupName Name { get; }
 
-    /// <summary>Gets the members in the present view.</summary>
+    /// <summary>Gets the members in the current view.</summary>
     GossipMembers Members { get; }
 
-    /// <summary>Gets the present view.</summary>
     GroupView View { get; }
 
-    /// <summary>Gets a value indicating whether this node is late itself, so that silence shows nothing.</summary>
+    /// <summary>
+    /// Gets a value indicating whether this node's process is lagging, so that a peer's silence proves nothing.
+    /// </summary>
     bool IsLate { get; }
 
-    /// <summary>Gets for how long frames have lately waited in this process.</summary>
+    /// <summary>Gets how long frames have recently waited in this process.</summary>
     TimeSpan OwnDelay { get; }
 
-    /// <summary>Returns whether membership takes a member for slow.</summary>
+    /// <summary>Returns whether the membership protocol considers a member slow.</summary>
     bool IsSlow(NodeId member);
 
-    /// <summary>Gets what this node knows of the ways from its peers, in all groups.</summary>
+    /// <summary>Gets the node-wide state that shows which routes from peers are congested.</summary>
     RepairWindow Ways { get; }
 
-    /// <summary>Returns whether a node is a member, and has been heard within the time of the retention.</summary>
+    /// <summary>
+    /// Returns whether a node is a member, and a message from it has arrived within the retention time.
+    /// </summary>
     bool IsInTouch(NodeId node, MonotonicTime now);
 
-    /// <summary>Returns whether a member holds this node's publications back.</summary>
+    /// <summary>Returns whether a member has requested that this node pause publishing.</summary>
     bool IsHeld(MonotonicTime now);
 
-    /// <summary>Counts the publication of a large payload, and reports if the route of publications changes.</summary>
+    /// <summary>
+    /// Counts the publication of a large payload, and reports it if the route of publications has changed.
+    /// </summary>
     void RecordStriped(long payloadBytes);
 
     /// <summary>Publishes a large payload: spreads its description as a rumor.</summary>
@@ -45,6 +52,6 @@ internal interface ITransferGroup
     /// <summary>Returns whether a rumor that a peer has is missing here, and schedules its repair if so.</summary>
     bool TryExpect(NodeId from, NodeId origin, ulong sequence, MonotonicTime now);
 
-    /// <summary>Counts and reports a payload that is lost here.</summary>
+    /// <summary>Counts and reports a payload that this node has lost.</summary>
     void Lose(RumorMessage announcement);
 }

@@ -2,14 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The complete payloads of one group, and for how long other members may still need them.</summary>
+/// <summary>Retains a group's complete large payloads for as long as other members may need to fetch them.</summary>
 internal sealed class KeptPayloads(
     ITransferGroup group, MachineSettings settings, NodeCounters counters, PayloadWindow window, PayloadReceipts receipts)
 {
     private readonly GossipSettings _settings = settings.Gossip;
     private readonly List<Transfer> _payloads = []; // the oldest first
 
-    /// <summary>The origins of the payloads for which members have lately asked. They ask for later ones only after those.</summary>
+    /// <summary>
+    /// The origins whose payloads members have recently requested. Members fetch in order, so they may still need the
+    /// later payloads of those origins.
+    /// </summary>
     private readonly RecentPeers _askedOrigins = new(settings.Gossip.Large.StallTimeout);
 
     public void Add(Transfer transfer, MonotonicTime now)
@@ -23,7 +26,7 @@ internal sealed class KeptPayloads(
     /// <summary>Records a member's request for chunks of a payload, which may be incomplete or unknown here.</summary>
     public void OnPull(NodeId member, NodeId origin, Transfer? transfer, MonotonicTime now)
     {
-        // A member may still try to complete an earlier payload that this node has given up.
+        // The member may still be trying to complete an earlier payload that this node has already removed.
         if (transfer is not null || _payloads.Exists(kept => kept.Rumor.Origin == origin))
         {
             _askedOrigins.Mark(origin, now);
@@ -35,7 +38,7 @@ internal sealed class KeptPayloads(
         }
     }
 
-    /// <summary>Confirms payloads to the origins that were not in the former view.</summary>
+    /// <summary>Acknowledges the retained payloads of origins that have just joined the view.</summary>
     public void OnViewChanged(GroupViewChange change)
     {
         foreach (Transfer transfer in _payloads)
@@ -47,18 +50,24 @@ internal sealed class KeptPayloads(
         }
     }
 
-    /// <summary>Returns whether a payload may be removed when memory is needed: others have it, or do not fetch it.</summary>
+    /// <summary>
+    /// Returns whether a payload may be removed to free memory, because other members have it or are not fetching it.
+    /// </summary>
     public bool IsDispensable(Transfer transfer, MonotonicTime now) =>
         transfer.IsSeeded || group.Members.PeerCount == 0
         || now - transfer.LastProgress >= _settings.Large.StallTimeout;
 
-    /// <summary>Returns whether this node has the only copy of a chunk that members should get, in its payloads up to a
-    /// number.</summary>
+    /// <summary>
+    /// Returns whether any of this node's payloads up to a sequence number has a chunk that members need and that was
+    /// never sent.
+    /// </summary>
     public bool HasUnsentChunks(ulong last, MonotonicTime now) =>
         _payloads.Exists(transfer => transfer.Rumor.Sequence <= last && !IsDispensable(transfer, now));
 
-    /// <summary>Returns until when members may still need the own payloads up to a number, unless they request more.
-    /// Each member counts, because those that have confirmed may leave together with this node.</summary>
+    /// <summary>
+    /// Returns until when members may need this node's payloads up to a sequence number, if no more requests arrive.
+    /// Every member counts, because the members that have acknowledged may leave together with this node.
+    /// </summary>
     public MonotonicTime FindNeededUntil(ulong last)
     {
         MonotonicTime needed = MonotonicTime.Zero;
@@ -76,7 +85,7 @@ internal sealed class KeptPayloads(
         return needed;
     }
 
-    /// <summary>Removes the payloads that have had their time, and returns when that is due next.</summary>
+    /// <summary>Removes the expired payloads, and returns the time of the next check.</summary>
     public MonotonicTime Expire(MonotonicTime now)
     {
         MonotonicTime next = MonotonicTime.Never;
@@ -102,8 +111,10 @@ internal sealed class KeptPayloads(
         return next;
     }
 
-    /// <summary>Members on slow links may fetch a payload for longer than the retention: from its origin, or from any holder
-    /// if that is gone.</summary>
+    /// <summary>
+    /// Returns whether to keep a payload beyond the retention time. Members on slow links may still be fetching it from
+    /// the origin, or from any holder if the origin is gone.
+    /// </summary>
     private bool IsStillFetched(Transfer transfer, MonotonicTime now)
     {
         TimeSpan idle = now - MonotonicTime.Max(transfer.Completed, window.LastPull);

@@ -3,8 +3,10 @@ using NodeGroups.Gossip;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Describes large payloads before they are published, so that a machine's loop does not spend time on their
-/// checksums. Thread-safe.</summary>
+/// <summary>
+/// Creates the description of a large payload before it is published, so that the node's loop does not spend time
+/// computing chunk checksums. Thread-safe.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class LargePayload
 {

@@ -2,11 +2,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Notices within a few round trips that a chunk or the request for it was lost.</summary>
+/// <summary>
+/// Detects within a few round trips that a chunk of a large payload, or the request for it, was lost.
+/// </summary>
 /// <remarks>
-/// When a payload makes no progress, the peers that owe chunks of it get a query. A peer sends the requested chunks
-/// that it holds before it answers a later query. So a chunk that was requested before the query, that the answer lists
-/// and that is still missing was lost. A peer that is only slow, or waits for the chunk itself, sends nothing twice.
+/// A timeout cannot distinguish a lost chunk from a slow peer. So when a payload makes no progress, each peer with
+/// outstanding requests is queried for its list of chunks. A peer sends the requested chunks that it holds before it
+/// replies to a later query. A chunk was therefore lost if it was requested before the query, is in the list, and is
+/// still missing. A peer that is only slow, or is itself waiting for the chunk, sends nothing twice.
 /// </remarks>
 internal sealed class LostChunks(
     ITransferGroup group, MachineSettings settings, NodeCounters counters, IEffects effects)
@@ -15,10 +18,10 @@ internal sealed class LostChunks(
     private const int MostDoublings = 3;
     private readonly GossipDelays _delays = new(settings.Gossip, counters.Network.Latency);
 
-    /// <summary>Gets the time after which a chunk is late, as far as the network's latency explains it.</summary>
+    /// <summary>Gets the time after which the network's latency cannot explain a chunk's delay.</summary>
     public TimeSpan Lateness => TimeSpan.Max(settings.Gossip.RepairInterval / 8, LatenessInLatencies * _delays.Bound);
 
-    /// <summary>Queries the peers whose chunks are late, and returns when that is to be checked next.</summary>
+    /// <summary>Queries the peers whose chunks are late, and returns the time of the next check.</summary>
     public MonotonicTime Check(Transfer transfer, MonotonicTime now)
     {
         TimeSpan lateness = Lateness;
@@ -56,8 +59,10 @@ internal sealed class LostChunks(
         return next;
     }
 
-    /// <summary>Asks a peer which chunks of a payload it holds, unless the payload has so many that no request can name
-    /// the one after the last.</summary>
+    /// <summary>
+    /// Requests a peer's list of chunks by requesting the chunk after the last. Does nothing if the payload has the
+    /// maximum number of chunks, because that index would be invalid.
+    /// </summary>
     public void Query(Transfer transfer, in Peer peer, PeerPipe pipe, MonotonicTime now)
     {
         ChunkRequests requests = transfer.Requests!;

@@ -2,16 +2,21 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Tells the origin of a large payload which members have all of it, so that it can use the memory for the
-/// next one, or leave, without waiting for a timer.</summary>
-/// <remarks>The receipt is a request that waits for no chunk, which released nodes ignore. They send none, so beside
-/// them, as after a lost receipt, the origin waits until nobody has asked for a while.</remarks>
+/// <summary>
+/// Sends and tracks the acknowledgements of complete large payloads. With them, the origin can reuse a payload's
+/// memory, or leave the group, without waiting for a timeout.
+/// </summary>
+/// <remarks>
+/// On the wire, an acknowledgement is a waiting request for no chunks. Nodes of 0.1.1067 or older neither send nor
+/// understand it. With such nodes, or after a lost acknowledgement, the origin waits until no member has requested the
+/// payload for a few seconds.
+/// </remarks>
 internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window, NodeCounters counters, IEffects effects)
 {
-    /// <summary>Returns whether a request is a receipt.</summary>
+    /// <summary>Returns whether a chunk request is an acknowledgement.</summary>
     public static bool IsReceipt(GossipChunkPull pull) => pull is { Waits: true, Chunks.Count: 0 };
 
-    /// <summary>Tells the origin that a payload is complete here.</summary>
+    /// <summary>Notifies the origin that this node has the complete payload.</summary>
     public void Send(Transfer transfer)
     {
         GossipMembers members = group.Members;
@@ -24,7 +29,7 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         }
     }
 
-    /// <summary>Records a member's receipt for a payload, which may be gone.</summary>
+    /// <summary>Records a member's acknowledgement of a payload, which this node may already have removed.</summary>
     public void Receive(NodeId from, Transfer? transfer, MonotonicTime now)
     {
         if (transfer is { IsOwn: true } && group.Members.IndexOf(from) is >= 0 and int member)
@@ -35,7 +40,10 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         }
     }
 
-    /// <summary>Returns whether at least so many members still fetch an own payload, or all if there are fewer.</summary>
+    /// <summary>
+    /// Returns whether at least <paramref name="count"/> members are still fetching a payload that this node published.
+    /// In a smaller group, all other members must be fetching it.
+    /// </summary>
     public bool AreOpen(int count, Transfer transfer, bool excusesStalled, MonotonicTime now)
     {
         double weight = (double)transfer.Description.TotalBytes / MemberWindow.LargePayloadBytes;
@@ -52,7 +60,10 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         return open >= Math.Clamp(members.PeerCount, 1, count);
     }
 
-    /// <summary>Returns whether a member still fetches an own payload.</summary>
+    /// <summary>
+    /// Returns whether a member is still fetching a payload that this node published. A member that has stopped
+    /// fetching is marked, and does not count until it acknowledges a payload.
+    /// </summary>
     public bool IsOpen(int member, Transfer transfer, MonotonicTime now)
     {
         GossipMembers members = group.Members;
@@ -66,14 +77,17 @@ internal sealed class PayloadReceipts(ITransferGroup group, PayloadWindow window
         return !peer.OwesPayloadReceipt;
     }
 
-    /// <summary>Returns whether an own payload is meant for a node that is still a member, and has not confirmed it.</summary>
+    /// <summary>
+    /// Returns whether a node that was a member when this node published a payload is still a member, and has not
+    /// acknowledged the payload.
+    /// </summary>
     public bool IsOwed(Transfer transfer) => transfer.PublishedTo is { } view
         && view.Members.Any(member => member.Id != transfer.Rumor.Origin && transfer.ConfirmedBy?.Contains(member.Id) != true
             && group.View.Contains(member.Id));
 
-    /// <summary>Returns whether all members have confirmed an own payload.</summary>
+    /// <summary>Returns whether all members have acknowledged a payload that this node published.</summary>
     /// <param name="transfer">The payload.</param>
-    /// <param name="excusesSilent">Whether to pass over the members that its origin has left behind.</param>
+    /// <param name="excusesSilent">Whether to ignore the members for which flow control has stopped waiting.</param>
     public bool AreComplete(Transfer transfer, bool excusesSilent)
     {
         if (transfer.ConfirmedBy is not { } confirming)

@@ -2,70 +2,94 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Limits the large payloads of this node that members still fetch, in all groups together.</summary>
-/// <remarks>Their descriptions are so small that they pass any link at once. Members would then fetch more payloads side
-/// by side than a thin link carries before each of them counts as stalled.</remarks>
-/// <param name="heard">The peers that have sent this node anything lately.</param>
+/// <summary>
+/// The send window for large payloads. It limits how many of this node's payloads members are fetching at a time,
+/// across all groups.
+/// </summary>
+/// <remarks>
+/// A payload's description is so small that it crosses any link at once. Without a window, members would fetch so many
+/// payloads concurrently that each would time out as stalled on a link of low bandwidth.
+/// </remarks>
+/// <param name="heard">The peers from which any message has recently arrived.</param>
 /// <param name="membership">The node's membership.</param>
 internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
 {
-    /// <summary>The second keeps the link busy while the first ends.</summary>
+    /// <summary>
+    /// Two payloads may always be in flight. The second keeps the link busy while the first completes.
+    /// </summary>
     private const int SmallestCount = 2;
 
-    /// <summary>A payload does not wait for those that are so many times larger.</summary>
+    /// <summary>A payload does not wait for payloads that are more than this many times larger.</summary>
     private const int OtherScale = 8;
 
-    /// <summary>A member fetches the payloads of one group in turn, but those of several groups side by side.</summary>
+    /// <summary>
+    /// The number of groups in which a single member may lag. A member fetches the payloads of one group in order, but
+    /// those of different groups concurrently.
+    /// </summary>
     private const int FewGroups = 4;
 
-    /// <summary>By how many payloads a single member may lag, so that a short burst reaches the others at their own pace.</summary>
+    /// <summary>
+    /// The number of payloads by which a single member may lag, so that it does not delay a short burst for the other
+    /// members.
+    /// </summary>
     private const int LongestLag = 32;
 
-    /// <summary>A payload needs several round trips and hops, so its horizon is longer than that of a small rumor.</summary>
+    /// <summary>
+    /// The payloads that at least two members are fetching. A payload needs several round trips and hops, so the
+    /// horizon is longer than that of small rumors.
+    /// </summary>
     private readonly Backlog _ofSeveral = new(members: 2, horizon: TimeSpan.FromSeconds(1));
     private readonly Backlog _ofAny = new(members: 1, horizon: Transfer.OwnNeededFor);
     private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
 
-    /// <summary>The members that have confirmed a payload in the time for which a publisher awaits one that it hears.</summary>
+    /// <summary>The members that have acknowledged a payload within <see cref="MemberWindow.LongestWait"/>.</summary>
     private readonly RecentPeers _confirming = new(MemberWindow.LongestWait);
 
     /// <summary>The bytes that the slowest member has completed since the latest payload was published.</summary>
     private long _drained;
 
-    /// <summary>Gets when a member has last asked for any payload of this node.</summary>
+    /// <summary>Gets when a member last requested chunks of any payload of this node.</summary>
     public MonotonicTime LastPull { get; private set; }
 
-    /// <summary>Returns whether a further payload may be published. A single member among others may be sick, and sets the
-    /// pace only if it lags by so many payloads, or in so many groups, that it would lose some.</summary>
+    /// <summary>
+    /// Returns whether another payload may be published. One slow member among others throttles the publisher only if
+    /// it lags by so many payloads, or in so many groups, that it would lose some.
+    /// </summary>
     public bool HasRoom(long bytes, MonotonicTime now)
     {
         _ofSeveral.RemoveFetched(now);
         _drained += _ofAny.RemoveFetched(now);
 
-        // As for small rumors, one byte passes for two that drain. After a link has narrowed, the publisher would stand for minutes.
+        // As for small rumors, one byte may be sent for every two that drain. Otherwise the publisher would be blocked
+        // for minutes after a link's bandwidth has dropped.
         return _drained >= 2 * bytes || (_ofSeveral.HasRoom(bytes) && (_ofAny.HasRoom(bytes) || IsWithinGrace()));
     }
 
-    /// <summary>Records that a member has asked for any payload of this node.</summary>
+    /// <summary>Records that a member has requested chunks of any payload of this node.</summary>
     public void OnPull(NodeId member, MonotonicTime now)
     {
         _pulling.Mark(member, now);
         LastPull = now;
     }
 
-    /// <summary>Records that a member has confirmed any payload of this node.</summary>
+    /// <summary>Records that a member has acknowledged any payload of this node.</summary>
     public void OnReceipt(NodeId member, MonotonicTime now) => _confirming.Mark(member, now);
 
-    /// <summary>Returns whether a member still fetches a payload for which nobody asks. It may not have asked for it yet,
-    /// because the description stands behind chunks. Its requests may stand behind its own chunks, too, so one that sends
-    /// receipts only has to be heard. A full link delays the requests of a whole site, and further payloads would only
-    /// lengthen its queue.</summary>
+    /// <summary>
+    /// Returns whether a member counts as fetching a payload although no requests for that payload arrive.
+    /// </summary>
+    /// <remarks>
+    /// The payload's description may be queued behind the chunks of earlier payloads, so a request for any payload
+    /// counts. The member's requests may be queued behind the chunks that it sends, so any message counts if the member
+    /// has recently acknowledged a payload. A full link also explains silence: it delays the requests of a whole site,
+    /// and more payloads would only lengthen its queue.
+    /// </remarks>
     public bool IsFetching(NodeId member, Transfer transfer, MonotonicTime now) =>
         _pulling.Contains(member, now)
         || (_confirming.Contains(member, now) && heard.Contains(member, Transfer.OwnNeededFor, now))
         || membership.IsSilenceExplained(member, now - transfer.NeededUntil);
 
-    /// <summary>Returns whether a member is at work on a payload of this node that it has not confirmed.</summary>
+    /// <summary>Returns whether a member is still fetching any unacknowledged payload of this node.</summary>
     public bool IsAwaiting(NodeId member, MonotonicTime now) =>
         _ofAny.Payloads.Exists(transfer => transfer.Owner.IsFetchedBy(member, transfer, now));
 
@@ -76,7 +100,7 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
         _drained = 0;
     }
 
-    /// <summary>Releases a payload that its group forgets.</summary>
+    /// <summary>Removes a payload that its group has discarded.</summary>
     public void Remove(Transfer transfer)
     {
         _ofSeveral.Payloads.Remove(transfer);
@@ -85,8 +109,10 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
 
     private bool IsWithinGrace() => _ofAny.Payloads.Count < LongestLag && _ofAny.CountGroups() <= FewGroups;
 
-    /// <summary>The payloads that a number of members still fetch. They may be as large as those that were fetched
-    /// within a horizon.</summary>
+    /// <summary>
+    /// The payloads that at least a given number of members are still fetching. Their total size is limited to about
+    /// the bytes that were fetched within the horizon, plus a fixed allowance.
+    /// </summary>
     private sealed class Backlog(int members, TimeSpan horizon)
     {
         private RecentBytes _fetched = new(horizon);
@@ -101,7 +127,8 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
             return sizes.Length < SmallestCount || sizes.Sum() < _fetched.Sum + MemberWindow.GraceBytes;
         }
 
-        /// <returns>The bytes of the removed payloads that members have confirmed.</returns>
+        /// <summary>Removes the payloads that too few members are still fetching.</summary>
+        /// <returns>The bytes of the removed payloads that any member has acknowledged.</returns>
         public long RemoveFetched(MonotonicTime now)
         {
             long fetched = 0;
@@ -109,7 +136,7 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
             {
                 if (!Payloads[i].Owner.IsUnderwayTo(members, Payloads[i], now))
                 {
-                    // A payload for which all members were passed over proves no rate.
+                    // A payload that no member has acknowledged is no evidence of throughput.
                     fetched += Payloads[i].ConfirmedBy is null ? 0 : Payloads[i].Description.TotalBytes;
                     Payloads.RemoveAt(i);
                 }

@@ -2,13 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Notices within a few latencies that a parent in a stripe's tree is silent, and has another member replace
-/// it.</summary>
+/// <summary>
+/// Detects within a few network latencies that a parent in a large payload's trees has stopped responding, and replaces
+/// it with another member.
+/// </summary>
 /// <remarks>
-/// A parent may be late because it waits for the chunks itself. So it first gets a query, a request for the chunk after
-/// the last, which every running member answers with a <see cref="GossipChunkDigest"/>. If many peers are silent at
-/// once, the network or this node is slow, and the trees stay as they are. A parent that membership takes for slow
-/// needs no query.
+/// A late parent may only be waiting for the chunks itself. So it first gets a liveness query: a request for the chunk
+/// after the last, to which every running member replies with a <see cref="GossipChunkDigest"/>. A parent that does not
+/// reply is replaced for two seconds. If many peers are silent at once, the network or this node is probably slow, so
+/// the trees stay unchanged unless the origin is responsive. A parent that the membership protocol considers slow can
+/// be replaced without a query.
 /// </remarks>
 internal sealed class SilentParents(
     ITransferGroup group,
@@ -19,23 +22,25 @@ internal sealed class SilentParents(
 {
     private const int LongestBackOff = 8;
     private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Suspension = TimeSpan.FromSeconds(4); // longer lags say nothing of the network
+    private static readonly TimeSpan Suspension = TimeSpan.FromSeconds(4); // a longer lag means a paused process
     private static readonly TimeSpan Absence = TimeSpan.FromSeconds(2);
     private readonly GossipDelays _delays = new(settings.Gossip, counters.Network.Latency);
     private LearnedDelay _lateness = new(2, settings.Gossip.RepairInterval);
     private LearnedDelay _answer = new(2, LongestAnswer);
 
-    /// <summary>How often a parent that was replaced has proved to be only slow.</summary>
+    /// <summary>How often a replaced parent has responded again, and so was only slow.</summary>
     private int _returns;
 
-    /// <summary>Gets or sets a value indicating whether the latest chunk from an origin has met no queue. Then the network is
-    /// not the cause of late parents, and the origin can afford their stripes.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether the latest chunk from an origin arrived without queueing. If so, the
+    /// network is not the cause of late parents, and the origin has the capacity to send their stripes.
+    /// </summary>
     public bool IsOriginResponsive { get; set; }
 
     private TimeSpan Lateness => Limit(_lateness.AtLeast(lost.Lateness));
 
     /// <summary>Records a chunk or a digest of a peer.</summary>
-    /// <returns>Whether it answers a query.</returns>
+    /// <returns>Whether the message is the reply to a query.</returns>
     public bool OnReceived(NodeId from, bool isChunk, MonotonicTime now)
     {
         if (!pipes.TryGetValue(from, out PeerPipe? pipe))
@@ -63,8 +68,7 @@ internal sealed class SilentParents(
         return isAnswer;
     }
 
-    /// <summary>Queries the parents in a payload's trees that are late, and replaces those that do not
-    /// answer.</summary>
+    /// <summary>Queries the late parents in a payload's trees, and replaces the parents that do not reply.</summary>
     public void Check(Transfer transfer, MonotonicTime now)
     {
         bool isOneAbsent = false;
@@ -86,8 +90,8 @@ internal sealed class SilentParents(
         bool isAvoidanceDue = !transfer.Requests.AvoidsSlow && AreOnlySlowParentsLeft(transfer);
         transfer.Requests.AvoidsSlow |= isAvoidanceDue;
 
-        // A parent that answers after all gets its place back. Otherwise the origin would upload its stripe twice until
-        // the end.
+        // A replaced parent that responds regains its position. Otherwise the origin would upload that stripe twice for
+        // the rest of the transfer.
         if (isOneAbsent || isAvoidanceDue || transfer.Requests.ReturnsAtReplacement < _returns)
         {
             transfer.Requests.ReturnsAtReplacement = _returns;
@@ -95,7 +99,9 @@ internal sealed class SilentParents(
         }
     }
 
-    /// <summary>Tells membership of the peers that owe chunks, and have long sent neither those nor an answer.</summary>
+    /// <summary>
+    /// Reports to the membership protocol the peers that have outstanding requests and have been silent for long.
+    /// </summary>
     public void Report(MonotonicTime now)
     {
         foreach (PeerPipe pipe in pipes.Values)
@@ -107,7 +113,10 @@ internal sealed class SilentParents(
         }
     }
 
-    /// <summary>The waits are learned from the delays of all peers, so a starved parent would lengthen its own.</summary>
+    /// <summary>
+    /// Caps a timeout while the origin is responsive. Timeouts are learned from the delays of all peers, so a starved
+    /// parent would otherwise extend its own timeout.
+    /// </summary>
     private TimeSpan Limit(TimeSpan wait) => IsOriginResponsive ? TimeSpan.Min(wait, MemberWindow.QueueDelay / 2) : wait;
 
     private void Replace(ChunkRequests requests, MonotonicTime now) => requests.ReplaceParents(
@@ -115,8 +124,10 @@ internal sealed class SilentParents(
         id => (pipes.TryGetValue(id, out PeerPipe? pipe) && pipe.AbsentUntil > now)
             || (requests.AvoidsSlow && group.IsSlow(id)));
 
-    /// <summary>Returns whether a payload waits for slow parents alone. Before that, the links may be full, which makes
-    /// any parent seem slow, and each replacement costs the origin another copy of a stripe.</summary>
+    /// <summary>
+    /// Returns whether all incomplete stripes of a payload have slow parents. Slow parents are not replaced earlier,
+    /// because full links make any parent seem slow, and each replacement costs the origin another copy of a stripe.
+    /// </summary>
     private bool AreOnlySlowParentsLeft(Transfer transfer)
     {
         Peer[] parents = transfer.Requests!.ParentsIn(group.Members);

@@ -2,7 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>One large payload at this node: incoming, or complete and kept for other members.</summary>
+/// <summary>
+/// The state of one large payload on this node, while it is being fetched or is retained for other members.
+/// </summary>
 internal sealed class Transfer(
     TransferEngine owner,
     RumorMessage rumor,
@@ -11,87 +13,102 @@ internal sealed class Transfer(
     Peer announcer,
     MonotonicTime now)
 {
-    /// <summary>Gets for how long a member may still need an own payload after it has last asked for that.</summary>
+    /// <summary>Gets how long after the last request the origin assumes that a member still needs a payload.</summary>
     public static TimeSpan OwnNeededFor { get; } = TimeSpan.FromSeconds(4);
 
     /// <summary>Gets the group's engine.</summary>
     public TransferEngine Owner { get; } = owner;
 
-    /// <summary>Gets the rumor that announces it; its payload is the description.</summary>
+    /// <summary>Gets the rumor that announces the payload. The rumor carries the description.</summary>
     public RumorMessage Rumor { get; } = rumor;
 
-    /// <summary>Gets the description.</summary>
     public LargeDescription Description { get; } = description;
 
-    /// <summary>Gets the node from which the announcement first came. It gets requests even if the origin is not a
-    /// member.</summary>
+    /// <summary>
+    /// Gets the node from which the announcement first arrived. It can serve requests if the origin is not a member.
+    /// </summary>
     public Peer Announcer { get; } = announcer;
 
-    /// <summary>Gets the chunks that are here.</summary>
     public ChunkStore Chunks { get; } = chunks;
 
-    /// <summary>Gets what other members get of it.</summary>
+    /// <summary>Gets the state for serving the payload to other members.</summary>
     public ChunkOffers Offers { get; } = new(chunks, description.ChunkCount);
 
-    /// <summary>Gets or sets the requests for missing chunks; null while it waits for memory, and once it is
-    /// complete.</summary>
+    /// <summary>
+    /// Gets or sets the requests for missing chunks; null while the payload waits for memory, and once it is complete.
+    /// </summary>
     public ChunkRequests? Requests { get; set; }
 
-    /// <summary>Gets or sets when a new chunk last arrived; of an own payload, when one was last sent for the first
-    /// time.</summary>
+    /// <summary>
+    /// Gets or sets when a new chunk last arrived, or at the origin, when a chunk was last sent for the first time.
+    /// </summary>
     public MonotonicTime LastProgress { get; set; } = now;
 
-    /// <summary>Gets or sets when a queue last moved in which its chunks stand behind those of other groups.</summary>
+    /// <summary>
+    /// Gets or sets when a peer last sent a chunk for another group, behind which this payload's chunks may be queued.
+    /// </summary>
     public MonotonicTime LastMovement { get; set; }
 
     /// <summary>Gets or sets when a member last requested chunks.</summary>
     public MonotonicTime LastPull { get; set; }
 
-    /// <summary>Gets or sets when the origin is next notified that this node still needs it.</summary>
+    /// <summary>Gets or sets when to notify the origin again that this node still needs the payload.</summary>
     public MonotonicTime NextClaim { get; set; }
 
-    /// <summary>Gets or sets when its requests are next checked; see <see cref="SilentParents"/> and
-    /// <see cref="LostChunks"/>.</summary>
+    /// <summary>
+    /// Gets or sets when the requests are next checked; see <see cref="SilentParents"/> and <see cref="LostChunks"/>.
+    /// </summary>
     public MonotonicTime NextCheck { get; set; } = MonotonicTime.Never;
 
-    /// <summary>Gets or sets how many bytes the group had admitted here, up to and including this payload.</summary>
+    /// <summary>
+    /// Gets or sets the total bytes that the group had admitted on this node, up to and including this payload.
+    /// </summary>
     public long AdmittedBytes { get; set; }
 
-    /// <summary>Gets or sets when it became complete.</summary>
+    /// <summary>Gets or sets when the payload became complete.</summary>
     public MonotonicTime Completed { get; set; }
 
-    /// <summary>Gets or sets how many bytes had become complete at this node by then, its own included.</summary>
+    /// <summary>
+    /// Gets or sets the total bytes of the payloads that this node had completed, up to and including this payload.
+    /// </summary>
     public long CompletedBytes { get; set; }
 
-    /// <summary>Gets or sets the members that are to confirm an own payload; null if none does.</summary>
+    /// <summary>
+    /// Gets or sets the view in which this node published the payload; null if no acknowledgements are expected.
+    /// </summary>
     public GroupView? PublishedTo { get; set; }
 
-    /// <summary>Gets or sets the members that have confirmed an own payload; null before the first.</summary>
+    /// <summary>
+    /// Gets or sets the members that have acknowledged the payload to this node; null until the first does.
+    /// </summary>
     public HashSet<NodeId>? ConfirmedBy { get; set; }
 
-    /// <summary>Gets or sets a value indicating whether an announcement alone has reserved its memory.</summary>
+    /// <summary>
+    /// Gets or sets a value indicating whether memory is reserved although less than a quarter has arrived.
+    /// </summary>
     public bool IsOnCredit { get; set; }
 
-    /// <summary>Gets its key among the transfers of a group.</summary>
+    /// <summary>Gets the key among the transfers of a group.</summary>
     public (NodeId Origin, ulong Sequence) Key => (Rumor.Origin, Rumor.Sequence);
 
-    /// <summary>Gets until when members may still be fetching a complete payload. Those that wait for their turn notify
-    /// its origin every second.</summary>
+    /// <summary>
+    /// Gets until when members may still be fetching the complete payload. Members that have not started to fetch it
+    /// notify the origin every second.
+    /// </summary>
     public MonotonicTime NeededUntil => MonotonicTime.Max(Completed, LastPull) + (IsOwn ? OwnNeededFor : TimeSpan.FromSeconds(1));
 
-    /// <summary>Gets a value indicating whether every chunk is here.</summary>
     public bool IsComplete => Chunks.Held.IsFull;
 
-    /// <summary>Gets a value indicating whether memory is reserved for it.</summary>
+    /// <summary>Gets a value indicating whether memory is reserved for the payload.</summary>
     public bool IsAdmitted => Requests is not null || IsComplete;
 
-    /// <summary>Gets a value indicating whether this node published it.</summary>
+    /// <summary>Gets a value indicating whether this node published the payload.</summary>
     public bool IsOwn => Offers.Sent is not null;
 
-    /// <summary>Gets a value indicating whether this node no longer has the only copy of a chunk.</summary>
+    /// <summary>Gets a value indicating whether this node does not hold the only copy of any chunk.</summary>
     public bool IsSeeded => Offers.Sent is null or { IsFull: true };
 
-    /// <summary>Reports its progress.</summary>
+    /// <summary>Reports the transfer's progress.</summary>
     public void Report(TransferState state, IEffects effects)
     {
         ChunkMap done = Offers.Sent ?? Chunks.Held;

@@ -2,13 +2,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The memory for large payloads of one node, over all of its groups.</summary>
+/// <summary>Limits the memory that one node uses for large payloads, across all its groups.</summary>
 /// <remarks>
-/// Memory is reserved for the whole payload when it is announced: otherwise several would fill it in part, and none
-/// would be completed. So that a few announcements of one node cannot reserve everything, payloads that it has
-/// published or announced get at most half of the memory together, until a quarter of each has arrived.
-/// <para>A small heap lowers the limit, but not the size of the largest payload. One of more than half of the limit is
-/// oversized: it counts as half, and this node holds only one of its own and one of other origins at a time.</para>
+/// <para>If memory were reserved chunk by chunk, several partial payloads could fill it, and none would complete. So
+/// memory for the whole payload is reserved when the payload is announced. A few announcements from one node could then
+/// reserve everything. So the payloads that one node has published or announced may together reserve only half of the
+/// memory, where a payload counts until a quarter of it has arrived.</para>
+/// <para>A small heap lowers the limit, but not the maximum payload size. A payload that exceeds half of the limit is
+/// oversized, and counts as half of the limit. At a time, this node holds at most one oversized payload of its own and
+/// one from other origins.</para>
 /// </remarks>
 internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters counters, IEffects effects)
 {
@@ -19,20 +21,20 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
     private long _completedBytes;
     private bool _hasForeignOversized;
 
-    /// <summary>Gets or sets when a chunk has last arrived in any group; null if none has.</summary>
+    /// <summary>Gets or sets when a chunk last arrived in any group; null if none has arrived.</summary>
     public MonotonicTime? LastChunk { get; set; }
 
     /// <summary>Gets the limit in bytes.</summary>
     public long Limit { get; } = Math.Min(limit, heapShare ?? limit);
 
-    /// <summary>Gets the size of the largest payload.</summary>
+    /// <summary>Gets the maximum size of a payload.</summary>
     public long PayloadLimit => limit / 2;
 
     /// <summary>
-    /// Reserves memory, for which the oldest payloads kept for others are removed. This node's own publications get at
-    /// most half of it, so that nodes that publish at the same time can still receive each other's payloads.
+    /// Reserves memory, and evicts the oldest retained payloads if necessary. This node's own publications get at most
+    /// half of the memory, so that nodes that publish concurrently can still receive each other's payloads.
     /// </summary>
-    /// <returns>False if there is not enough.</returns>
+    /// <returns>False if there is not enough memory.</returns>
     public bool TryReserve(long bytes, bool isOwn, MonotonicTime now)
     {
         while (true)
@@ -60,7 +62,7 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
     }
 
     /// <summary>Reserves memory for an announced payload.</summary>
-    /// <returns>False if there is not enough at present.</returns>
+    /// <returns>False if there is currently not enough memory.</returns>
     public bool TryReserve(Transfer transfer, MonotonicTime now)
     {
         long bytes = transfer.Description.TotalBytes;
@@ -85,7 +87,7 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
         }
     }
 
-    /// <summary>Keeps a complete payload for others until its memory is needed.</summary>
+    /// <summary>Retains a complete payload for other members until its memory is needed.</summary>
     public void Keep(Transfer transfer)
     {
         transfer.CompletedBytes = _completedBytes += transfer.Description.TotalBytes;
@@ -141,13 +143,15 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
             return true;
         }
 
-        // A member on a slow link may not have asked for this one yet.
+        // A member on a slow link may not have requested this payload yet.
         bool isAwaited = transfer.PublishedTo is not null && transfer.Owner.IsFetchedBy(count: 1, transfer, now);
         return !isAwaited && now >= transfer.NeededUntil && transfer.Owner.Kept.IsDispensable(transfer, now);
     }
 
-    /// <summary>Returns whether nobody depends on this copy. A member that is an eighth of the memory behind this node
-    /// fetches from the origin, which keeps a payload until all have it.</summary>
+    /// <summary>
+    /// Returns whether no member depends on this copy. A member that lags behind this node by an eighth of the memory
+    /// limit fetches from the origin instead, which retains a payload until all members have it.
+    /// </summary>
     private bool IsSpare(Transfer transfer) => transfer.IsOwn
         ? transfer.Owner.IsConfirmed(transfer)
         : _completedBytes - transfer.CompletedBytes >= Limit / 8 && transfer.Owner.IsOriginMember(transfer);

@@ -4,9 +4,11 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Publishes, receives and delivers the large payloads of one group.</summary>
 /// <remarks>
-/// A payload's description spreads as an ordinary rumor, by the group's strategy. A member that has the description
-/// requests chunks from its parent in each stripe's tree, a few at a time, and the parent sends each one as soon as it
-/// has it. What the trees do not bring in time is requested from other members, which report the chunks they hold.
+/// A payload is split into chunks, and the chunks are divided into stripes, each with its own tree (as in SplitStream).
+/// The payload's description spreads as an ordinary rumor, by the group's strategy. A member that has the description
+/// requests a few chunks at a time from its parent in each tree, and the parent sends each chunk as soon as it has it.
+/// Chunks that the trees do not deliver in time are requested from other members, which report the chunks that they
+/// hold.
 /// </remarks>
 internal sealed class TransferEngine(
     ITransferGroup group,
@@ -17,7 +19,10 @@ internal sealed class TransferEngine(
     PayloadWindow window,
     DeterministicRandom random)
 {
-    /// <summary>History can fill its part at once, and must leave the rest to the payloads that this node has to get.</summary>
+    /// <summary>
+    /// Limits the waiting payloads from before this node joined. They can arrive all at once, and must leave slots for
+    /// new payloads.
+    /// </summary>
     private const int WaitingHistoryLimit = 1024;
     private const int WaitingLimit = 2 * WaitingHistoryLimit;
 
@@ -44,15 +49,19 @@ internal sealed class TransferEngine(
 
     private TransferQueue Active => _requester.Active;
 
-    /// <summary>Gets a value indicating whether own payloads wait for the <see cref="PayloadWindow"/>, which needs
-    /// receipts and links that can be full.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the <see cref="PayloadWindow"/> throttles this node's publications. The window
+    /// needs acknowledgements from all members, and links with limited capacity.
+    /// </summary>
     private bool IsPaced => settings is { AwaitsReceipts: true, RunBytes: > 0 } && group.Members.SelfIndex >= 0
         && !GroupSize.HasReceiptsOfNeighboursOnly(group.Members.Count);
 
-    /// <summary>Publishes a payload and reports its name, unless it has to wait for room or behind others.</summary>
+    /// <summary>
+    /// Publishes a payload and reports its ID; returns false if it must wait for capacity or for earlier payloads.
+    /// </summary>
     public bool TryPublish(PublishRumor command, MonotonicTime now) => _publications.Count == 0 && TryStart(command, now);
 
-    /// <summary>Queues a payload, which is published when there is room for it.</summary>
+    /// <summary>Queues a payload, which is published when there is capacity for it.</summary>
     public void Enqueue(PublishRumor command, MonotonicTime now)
     {
         _publications.Enqueue(command);
@@ -123,7 +132,7 @@ internal sealed class TransferEngine(
         _requester.RequestFromParents(transfer, now);
     }
 
-    /// <summary>Receives a request for chunks, or the receipt for a payload.</summary>
+    /// <summary>Receives a request for chunks, or the acknowledgement of a payload.</summary>
     public void Receive(in Peer from, GossipChunkPull pull, MonotonicTime now)
     {
         Transfer? transfer = Find(pull.Origin, pull.Sequence);
@@ -158,7 +167,9 @@ internal sealed class TransferEngine(
         _requester.Refill(from, now);
     }
 
-    /// <summary>Turns to the parents in the new view.</summary>
+    /// <summary>
+    /// Switches to the parents of the new view, and acknowledges payloads to origins that have joined.
+    /// </summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now)
     {
         if (Active.Count > 0 && change.Joined.Count + change.Left.Count + change.Failed.Count > 0)
@@ -169,7 +180,7 @@ internal sealed class TransferEngine(
         Kept.OnViewChanged(change);
     }
 
-    /// <summary>Does what is due.</summary>
+    /// <summary>Runs the work that is due: waiting publications, expiry, admission, retries and timeouts.</summary>
     public void Advance(MonotonicTime now)
     {
         Next = MonotonicTime.Never;
@@ -181,7 +192,7 @@ internal sealed class TransferEngine(
         {
             Transfer transfer = Active[i];
 
-            // Earlier payloads of its origin get the link first.
+            // Earlier payloads of the same origin use the link first, so their progress counts for this payload too.
             MonotonicTime progress =
                 MonotonicTime.Max(transfer.LastProgress, Active.FirstOf(transfer.Rumor.Origin)!.LastProgress);
             if ((now - progress) / FindPatience(transfer, now) < _settings.Large.StallTimeout)
@@ -208,7 +219,7 @@ internal sealed class TransferEngine(
         }
     }
 
-    /// <summary>Gives up an incomplete payload.</summary>
+    /// <summary>Abandons an incomplete payload, and reports it as lost.</summary>
     public void Abandon(NodeId origin, ulong sequence)
     {
         Transfer transfer = _transfers[(origin, sequence)];
@@ -235,7 +246,6 @@ internal sealed class TransferEngine(
         }
     }
 
-    /// <summary>Gives up all incomplete payloads.</summary>
     public void AbandonIncomplete()
     {
         foreach (Transfer transfer in _transfers.Values.Where(static one => !one.IsComplete).ToList())
@@ -244,7 +254,7 @@ internal sealed class TransferEngine(
         }
     }
 
-    /// <summary>Forgets everything, as this node no longer knows the group.</summary>
+    /// <summary>Discards all state when this node removes the group.</summary>
     public void Clear()
     {
         foreach (Transfer transfer in _transfers.Values)
@@ -288,13 +298,18 @@ internal sealed class TransferEngine(
         budget.Release(transfer);
     }
 
-    /// <summary>Returns whether all members have an own payload.</summary>
+    /// <summary>
+    /// Returns whether all members, except silent members, have acknowledged a payload that this node published.
+    /// </summary>
     public bool IsConfirmed(Transfer transfer) => _receipts.AreComplete(transfer, excusesSilent: true);
 
     /// <inheritdoc cref="PayloadReceipts.AreOpen"/>
     public bool IsFetchedBy(int count, Transfer transfer, MonotonicTime now) => _receipts.AreOpen(count, transfer, excusesStalled: false, now);
 
-    /// <summary>Returns the same without the members that have stalled. Those need the payload's memory, but no link.</summary>
+    /// <summary>
+    /// Returns whether enough members are still fetching a payload, without counting stalled members. A stalled member
+    /// needs the payload to stay in memory, but uses no bandwidth.
+    /// </summary>
     public bool IsUnderwayTo(int count, Transfer transfer, MonotonicTime now) =>
         _receipts.AreOpen(count, transfer, excusesStalled: !group.IsLate, now);
 
@@ -307,10 +322,15 @@ internal sealed class TransferEngine(
 
     private Transfer? Find(NodeId origin, ulong sequence) => _transfers.GetValueOrDefault((origin, sequence));
 
-    /// <summary>Returns the multiple of its time limit that a payload gets. Its origin keeps it for this node, so while that
-    /// can be asked, the chunks or their requests only stand in queues. Among dozens of members that fetch from each other, a
-    /// minute can pass without a frame of the origin, so any chunk is a sign of such queues, too. If the origin is gone,
-    /// the payload may be incomplete everywhere, so only slow chunks are such a sign.</summary>
+    /// <summary>
+    /// Returns the factor by which to extend a payload's timeout: above 1 if its chunks are probably only queued.
+    /// </summary>
+    /// <remarks>
+    /// The origin retains the payload for this node. So while the origin is reachable, missing chunks or their requests
+    /// are only queued. When dozens of members fetch from each other, a minute can pass without a frame from the
+    /// origin, so the arrival of any chunk also indicates queues. If the origin is gone, the payload may be incomplete
+    /// on every member, so only slow chunks indicate queues.
+    /// </remarks>
     private int FindPatience(Transfer transfer, MonotonicTime now)
     {
         bool doChunksArrive = now < budget.LastChunk + _settings.Large.StallTimeout;
@@ -393,8 +413,10 @@ internal sealed class TransferEngine(
         return true;
     }
 
-    /// <summary>Admits announced payloads for which there is memory now, and loses those that have waited too
-    /// long while nothing of their origin arrived.</summary>
+    /// <summary>
+    /// Admits the announced payloads for which there is memory. Reports a payload as lost if it has waited too long
+    /// without any chunk of its origin's payloads arriving.
+    /// </summary>
     private void AdmitWaiting(MonotonicTime now)
     {
         for (int i = 0; i < _waiting.Count;)
@@ -423,7 +445,9 @@ internal sealed class TransferEngine(
         }
     }
 
-    /// <summary>Starts to request a payload if there is memory, and no earlier one of its origin waits.</summary>
+    /// <summary>
+    /// Starts to fetch a payload if there is memory, and no earlier payload of its origin is waiting.
+    /// </summary>
     private bool TryAdmit(Transfer transfer, MonotonicTime now)
     {
         if (!_waiting.IsFirstOfOrigin(transfer) || IsFarAhead(transfer) || !budget.TryReserve(transfer, now))
@@ -442,9 +466,13 @@ internal sealed class TransferEngine(
         return true;
     }
 
-    /// <summary>Returns whether a payload would take the memory that the first ones of all origins need. Members admit
-    /// payloads in different orders and fetch them from each other, so with full memories all would wait in a circle.
-    /// This also limits the complete payloads that wait for earlier ones.</summary>
+    /// <summary>
+    /// Returns whether a payload would use memory that is needed for the first payload of each origin.
+    /// </summary>
+    /// <remarks>
+    /// Members admit payloads in different orders and fetch them from each other, so they could deadlock if their
+    /// memory were full. The rule also limits the complete payloads that wait for the delivery of earlier payloads.
+    /// </remarks>
     private bool IsFarAhead(Transfer transfer) =>
         !Active.IsFirstOfOrigin(transfer) && _admittedBytes - Active[0].AdmittedBytes >= budget.Limit / 8;
 
@@ -461,7 +489,8 @@ internal sealed class TransferEngine(
         }
         finally
         {
-            // The transfer no longer has a time limit, and later messages of its topic wait for it.
+            // Deliver even after an exception: the transfer cannot time out any more, and later messages of its topic
+            // wait for it.
             group.Deliver(transfer.Rumor, transfer.Chunks.Payload);
         }
 

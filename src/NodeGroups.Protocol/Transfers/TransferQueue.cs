@@ -1,19 +1,19 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Incoming payloads in the order of their turns: the oldest first, and those of one origin by their
-/// numbers.</summary>
+/// <summary>
+/// Orders incoming large payloads for fetching: by arrival, except that the payloads of one origin are in the order of
+/// their sequence numbers.
+/// </summary>
 internal sealed class TransferQueue
 {
     private readonly List<Transfer> _transfers = [];
     private readonly Dictionary<NodeId, Transfer> _firsts = [];
 
-    /// <summary>Gets the number of payloads.</summary>
     public int Count => _transfers.Count;
 
-    /// <summary>Gets the payload at a place.</summary>
     public Transfer this[int index] => _transfers[index];
 
-    /// <summary>Returns the payload of an origin with the lowest number; null if it has none here.</summary>
+    /// <summary>Returns the origin's payload with the lowest sequence number; null if the queue has none.</summary>
     public Transfer? FirstOf(NodeId origin) => _firsts.GetValueOrDefault(origin);
 
     /// <summary>Returns whether the queue has no payload of the same origin with a lower number.</summary>
@@ -21,7 +21,9 @@ internal sealed class TransferQueue
         !_firsts.TryGetValue(transfer.Rumor.Origin, out Transfer? first)
         || first.Rumor.Sequence >= transfer.Rumor.Sequence;
 
-    /// <summary>Adds a payload at the end, or before those of its origin with higher numbers.</summary>
+    /// <summary>
+    /// Adds a payload at the end, or before the payloads of its origin that have higher sequence numbers.
+    /// </summary>
     public void Add(Transfer transfer)
     {
         (NodeId origin, ulong sequence) = transfer.Key;
@@ -33,7 +35,6 @@ internal sealed class TransferQueue
         }
     }
 
-    /// <summary>Removes a payload, if it is here.</summary>
     public void Remove(Transfer transfer)
     {
         NodeId origin = transfer.Rumor.Origin;
@@ -49,7 +50,6 @@ internal sealed class TransferQueue
         }
     }
 
-    /// <summary>Removes all payloads.</summary>
     public void Clear()
     {
         _transfers.Clear();
