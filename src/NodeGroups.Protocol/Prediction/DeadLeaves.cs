@@ -1,10 +1,14 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Computes the probability that no dead node of a complete tree has a live descendant.</summary>
+/// <summary>
+/// Computes the probability that dead nodes cut no live node off from a complete gossip tree, which means that no dead
+/// node has a live descendant.
+/// </summary>
 /// <remarks>
-/// Such a set of dead nodes consists of whole subtrees. The sets below a node are counted by their size, as products
-/// over its subtrees. The shape of a subtree follows from its size, and there are few sizes, so it is cheap. Each set
-/// is weighted by a power of its size, which keeps the numbers in range.
+/// A harmless set of dead nodes consists of whole subtrees. The harmless sets below a node are counted by size, as a
+/// product of polynomials over the node's subtrees. A subtree's size determines its shape, and there are few distinct
+/// sizes, so memoization makes this cheap. A set of k nodes is weighted by the k-th power of the share of dead nodes,
+/// which prevents overflow.
 /// </remarks>
 internal sealed class DeadLeaves
 {
@@ -20,7 +24,7 @@ internal sealed class DeadLeaves
     private DeadLeaves(int dead, int children, double weight) =>
         (_dead, _children, _weight) = (dead, children, weight);
 
-    /// <summary>Computes the probability; the root lives.</summary>
+    /// <summary>Computes the probability, given that the root is alive.</summary>
     /// <param name="nodes">All nodes, at least 1.</param>
     /// <param name="dead">How many of them are dead: 0 to <paramref name="nodes"/> − 1.</param>
     /// <param name="children">The children of an inner node, at least 1.</param>
@@ -43,7 +47,7 @@ internal sealed class DeadLeaves
             all *= weight * (nodes - 1 - dead + i) / i;
         }
 
-        // In a chain only the last ones can be dead.
+        // In a chain, only the nodes at the end can be dead without harm.
         double harmless = children == 1
             ? Math.Pow(weight, dead) : new DeadLeaves(dead, children, weight).Below(nodes)[dead];
         return harmless / all;

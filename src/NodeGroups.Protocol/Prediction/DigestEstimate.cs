@@ -2,18 +2,19 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Computes how many digests a node sends because of one rumor, by running the engine's repair
-/// schedule.</summary>
+/// <summary>
+/// Predicts how many repair digests a node sends because of one rumor, by running the real repair schedule.
+/// </summary>
 internal static class DigestEstimate
 {
     private const int Samples = 16;
 
-    /// <summary>Gets the mean number, from the first digest until the idle interval is reached.</summary>
+    /// <summary>Gets the mean number of digests until the schedule reaches its idle interval.</summary>
     /// <param name="members">The number of members.</param>
     /// <param name="live">The number of live members.</param>
     /// <param name="conditions">The state of the network.</param>
     /// <param name="settings">The timing of repair.</param>
-    /// <remarks>For a single rumor. Rumors that follow each other share digests.</remarks>
+    /// <remarks>The result is for a single rumor. Consecutive rumors share digests.</remarks>
     public static double PerNode(int members, int live, GossipConditions conditions, GossipSettings settings)
     {
         if (members <= 1)
@@ -42,7 +43,7 @@ internal static class DigestEstimate
     /// <param name="schedule">The schedule.</param>
     /// <param name="now">The current time.</param>
     /// <param name="heard">The share of peers' digests that arrive here. Each peer sends as many as this node.</param>
-    /// <param name="lag">How much later they arrive than this node sends.</param>
+    /// <param name="lag">The delay between this node's digest and the arrival of a peer's digest.</param>
     /// <param name="settings">The timing of repair.</param>
     /// <param name="random">Decides which digests arrive.</param>
     public static long CountToIdle(

@@ -1,6 +1,9 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Nodes that contact uniform partners in every round, until all are informed.</summary>
+/// <summary>
+/// Predicts the spread of a rumor when nodes push it to, or pull it from, random partners in every round. This is the
+/// model behind the estimates of push-forever, pull, push-pull and anti-entropy.
+/// </summary>
 internal static class ExchangeModel
 {
     private const double Negligible = 1e-6;
@@ -25,12 +28,12 @@ internal static class ExchangeModel
             rounds += leftOut * live > SpreadMath.LeftOutLimit ? 1 : 0;
             double informed = (1 - leftOut) * live;
 
-            // Pushes continue while a node is left out; the number of these is nearly binomial.
+            // Pushes continue while any node lacks the rumor. The number of such nodes is nearly binomial.
             double ends = Math.Pow(Math.Max(0, 1 - (leftOut * live / (live - 1))), live - 1);
             sends += pushes ? (1 - ends) * fanout * informed / live : 0;
             sends += pulls ? fanout * leftOut * arrival * informed / (nodes - 1) : 0;
 
-            // Exact with one partner, and with one informed node.
+            // This is exact for one partner, and for one informed node.
             double answered = arrival * arrival * Math.Max(fanout, informed) / (nodes - 1);
             leftOut *= (pulls ? Math.Pow(Math.Max(0, 1 - answered), Math.Min(fanout, informed)) : 1)
                 * (pushes ? Math.Exp(informed * missed) : 1);
@@ -45,7 +48,8 @@ internal static class ExchangeModel
         ArgumentOutOfRangeException.ThrowIfLessThan(activeRounds, 1);
         SpreadMath.Check(nodes, live, fanout, loss, leastFanout: 1);
 
-        // A push that ends after some contacts, of which each takes three messages.
+        // Anti-entropy is modelled as a push that stops after a fixed number of contacts, each of which needs three
+        // messages.
         int contacts = (int)Math.Clamp((long)activeRounds * fanout, 1, MongeringModel.CountLimit);
         SpreadEstimate push = MongeringModel.Estimate(
             nodes, live, fanout, 1 - Math.Pow(1 - loss, 3), usesFeedback: false, usesCoin: false, contacts);

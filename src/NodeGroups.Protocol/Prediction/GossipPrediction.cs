@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The expected reach and cost of a route; see the properties of <see cref="GossipPlan"/>.</summary>
+/// <summary>
+/// The predicted reach and cost of one rumor on a given route. <see cref="GossipPlan"/> exposes and documents the
+/// values.
+/// </summary>
 internal sealed record GossipPrediction
 {
     private const int RoundLimit = 10_000;
@@ -20,7 +23,6 @@ internal sealed record GossipPrediction
 
     public required double BusiestSends { get; init; }
 
-    /// <summary>Computes the prediction.</summary>
     public static GossipPrediction Of(
         int members, long payloadBytes, GossipConditions conditions, RumorRoute route, GossipSettings settings)
     {
@@ -57,12 +59,13 @@ internal sealed record GossipPrediction
             _ => SpreadEstimate.Broadcast(members, live, loss) with { Rounds = members > 1 ? 1 : 0 },
         };
 
-    /// <summary>Estimates a push on rings, with twice as many for the origin.</summary>
+    /// <summary>Estimates a push on rings in which the origin uses twice as many rings as other members.</summary>
     private static SpreadEstimate OnRings(int members, int live, int rings, double loss)
     {
         if (rings >= members - 1)
         {
-            // Each member with the rumor sends to all others, so the copies tell the mean share.
+            // Each informed member sends to all others, so the number of copies gives the mean share of informed
+            // members.
             SpreadEstimate push = SpreadEstimate.Push(members, live, members - 1, loss);
             return push with { Coverage = push.PayloadSendsPerLiveNode / (members - 1) };
         }
@@ -78,8 +81,9 @@ internal sealed record GossipPrediction
             estimate.Reliability, estimate.Coverage, estimate.Extinction, estimate.Rounds, sends);
     }
 
-    /// <summary>Gets the mean number of copies that the origin sends again, because fewer than half are
-    /// confirmed.</summary>
+    /// <summary>
+    /// Gets the mean number of extra copies that the origin sends because fewer than half were acknowledged.
+    /// </summary>
     private static double RepeatedCopies(int members, int live, int rings, double loss)
     {
         double copies = RingEstimate.DistinctSuccessors(members - 1, rings);
@@ -130,8 +134,11 @@ internal sealed record GossipPrediction
             + Of(members, description, conditions, route, settings).Bytes;
     }
 
-    /// <summary>Computes the repair rounds. In each one a node sends a digest to one peer and gets one. For the first,
-    /// the digest, the answer, the pull and the payload must arrive; for the second, three messages.</summary>
+    /// <summary>
+    /// Computes the number of repair rounds. In each round, a node sends one digest and receives one. A repair through
+    /// the sent digest needs four messages to arrive (digest, reply, pull and payload). A repair through the received
+    /// digest needs three.
+    /// </summary>
     private static (int Rounds, double Missing) Repair(int live, SpreadEstimate eager, GossipConditions conditions)
     {
         double missing = 1 - eager.Coverage;

@@ -1,6 +1,8 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Rumor mongering: nodes send in every round until they lose interest.</summary>
+/// <summary>
+/// Predicts the spread of a rumor under rumor mongering, in which nodes send in every round until they lose interest.
+/// </summary>
 internal static class MongeringModel
 {
     /// <summary>The largest number of contacts until a node stops.</summary>
@@ -45,8 +47,10 @@ internal static class MongeringModel
         return new SpreadEstimate(reliability, 1 - leftOut, extinction, rounds, sends);
     }
 
-    /// <summary>Moves the active nodes, sorted by their counts, through the contacts of one round. Those that reach the
-    /// last count become inactive.</summary>
+    /// <summary>
+    /// Applies one round of contacts to the shares of active nodes, which are indexed by their contact count. Nodes
+    /// that pass the last count become inactive.
+    /// </summary>
     private static void Count(double[] active, int contacts, double counts, double resets, double coin)
     {
         for (int contact = 0; contact < contacts; contact++)

@@ -1,6 +1,8 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>A tree of shortest paths in a random regular overlay.</summary>
+/// <summary>
+/// Predicts the spread of a rumor under Plumtree, modelled as a shortest-path tree in a random regular graph.
+/// </summary>
 internal static class PlumtreeModel
 {
     /// <inheritdoc cref="SpreadEstimate.Plumtree"/>

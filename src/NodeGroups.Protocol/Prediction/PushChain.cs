@@ -2,19 +2,22 @@ using System.ComponentModel;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Computes how many nodes an infect-and-die push to uniform targets informs, as an exact
-/// distribution.</summary>
+/// <summary>
+/// Computes the exact distribution of the number of nodes that a rumor reaches if each informed node sends it once to
+/// uniformly random targets (infect-and-die).
+/// </summary>
 /// <remarks>
-/// The result does not depend on the order in which informed nodes send. So let them send one after the other: the
-/// number of informed nodes after k of them have sent is a Markov chain in k, and the push ends when it equals k. The
-/// number of new ones among f distinct targets is hypergeometric, reduced by the loss. Pure and thread-safe.
+/// The result does not depend on the order in which informed nodes send, so the model lets them send one at a time. The
+/// number of informed nodes after k senders is then a Markov chain in k, and the push ends when that number equals k.
+/// The number of newly informed nodes among f distinct targets is hypergeometric, reduced by the loss. The methods are
+/// pure and thread-safe.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PushChain
 {
     /// <summary>
-    /// The largest group: 1,000 nodes. The cost grows as nodes² × fan-out, and with loss as nodes × fan-out² too:
-    /// some 10 ms for usual fan-outs, seconds for hundreds of targets.
+    /// The maximum group size, 1,000 nodes. The cost grows as nodes² × fan-out, and with loss also as nodes × fan-out².
+    /// That is about 10 ms for usual fan-outs, and seconds for hundreds of targets.
     /// </summary>
     public const int NodeLimit = 1_000;
 
@@ -23,7 +26,8 @@ public static class PushChain
     /// <param name="live">The live nodes, the origin included: 1 to <paramref name="nodes"/>.</param>
     /// <param name="fanout">The distinct targets of one node: 0 to <paramref name="nodes"/> − 1.</param>
     /// <param name="loss">The probability that a message is lost: at least 0 and below 1.</param>
-    /// <returns>At index i the probability that i live nodes are informed; index 0 is 0, the last is all.</returns>
+    /// <returns>At index i, the probability that exactly i live nodes are informed. The last entry is the probability
+    /// that all are informed.</returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     public static IReadOnlyList<double> FinalSizes(int nodes, int live, int fanout, double loss)
     {
@@ -34,7 +38,7 @@ public static class PushChain
         double[][] gains = Gains(nodes, live, fanout, 1 - loss);
         for (int sent = 1; sent <= live; sent++)
         {
-            // Downwards, so that what is moved up is not moved again in the same step.
+            // Iterate downwards, so that probability that moves to a higher count does not move again in the same step.
             for (int count = live; count >= sent; count--)
             {
                 double mass = informed[count];
@@ -51,7 +55,7 @@ public static class PushChain
     }
 
     /// <summary>
-    /// Computes, for each number of uninformed, the probabilities that one sender informs 0, 1, 2 … of them.
+    /// For each number of uninformed nodes, computes the probabilities that one sender informs 0, 1, 2 … of them.
     /// </summary>
     private static double[][] Gains(int nodes, int live, int fanout, double arrival)
     {

@@ -1,6 +1,8 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Infect-and-die push to uniform targets: each node sends once, when it is informed.</summary>
+/// <summary>
+/// Predicts the spread of a rumor when each node sends it once to uniformly random targets (infect-and-die push).
+/// </summary>
 internal static class PushModel
 {
     private const int ChainFanoutLimit = 64;

@@ -1,13 +1,15 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Computes how often a push on rings reaches all members of a small group, where the formulas for large ones
-/// are wrong.</summary>
+/// <summary>
+/// Computes the probability that a push on rings reaches all members of a small group, for which the formulas for large
+/// groups are inaccurate.
+/// </summary>
 /// <remarks>
-/// As in <see cref="Protocol.PushChain"/>, informed members send one after the other, so that their number is a Markov
-/// chain. A member left out after k − 1 of them have sent is informed by the k-th with probability h = 1 − M(k) /
-/// M(k − 1), where M(k) is the probability that no copy arrives from k given senders. On a ring, each member is the
-/// successor of exactly one, so the members informed by one sender are not independent draws: on each of f rings, one
-/// of u members left out is informed with probability u (1 − (1 − h)^(1/f)).
+/// As in <see cref="Protocol.PushChain"/>, informed members send one at a time, so their number is a Markov chain. A
+/// member that is uninformed after k − 1 senders is informed by the k-th with probability h = 1 − M(k) / M(k − 1),
+/// where M(k) is the probability that no copy arrives from k given senders. A sender has exactly one successor per
+/// ring, so the members that it informs are not independent. Instead, on each of f rings, one of u uninformed members
+/// is informed with probability u (1 − (1 − h)^(1/f)).
 /// </remarks>
 internal static class RingChain
 {
@@ -74,7 +76,7 @@ internal static class RingChain
         }
     }
 
-    /// <summary>Lets the origin send to all: a binomial number is informed.</summary>
+    /// <summary>Models an origin that sends to all members. The number of informed members is binomial.</summary>
     private static void SendToAll(double[] informed, double hit)
     {
         int others = informed.Length - 2;

@@ -2,15 +2,19 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The expected reach and cost of a push to the successors on pseudo-random rings.</summary>
+/// <summary>
+/// The predicted reach and cost of a rumor that each member sends once to its successors on pseudo-random rings.
+/// </summary>
 /// <remarks>
-/// In large groups all are reached if no member is left out by all others (Erdős and Rényi) and the rumor does not
-/// die out at once. <see cref="RingChain"/> computes small groups.
+/// In a large group, a rumor reaches all members if it does not die out early and no member is missed by all others
+/// (Erdős and Rényi). <see cref="RingChain"/> handles small groups.
 /// </remarks>
-/// <param name="Reliability">The probability that every live member has it.</param>
-/// <param name="Coverage">The expected share of live members that have it.</param>
-/// <param name="LeftOut">The share of live members left out if it does not die out, in a large group.</param>
-/// <param name="Extinction">The probability that it dies out among the first few, in a large group.</param>
+/// <param name="Reliability">The probability that every live member receives the rumor.</param>
+/// <param name="Coverage">The expected share of live members that receive the rumor.</param>
+/// <param name="LeftOut">The share of live members that are missed in a large group if the rumor does not die
+/// out.</param>
+/// <param name="Extinction">The probability that the rumor dies out among the first few members of a large
+/// group.</param>
 /// <param name="Rounds">The number of hops until no member is added.</param>
 /// <param name="Sends">The expected number of copies sent for each live member.</param>
 internal readonly record struct RingEstimate(
@@ -22,12 +26,12 @@ internal readonly record struct RingEstimate(
     /// <summary>Estimates the reach.</summary>
     /// <param name="nodes">The members, dead ones included.</param>
     /// <param name="live">The live members, the origin included.</param>
-    /// <param name="rings">The number of rings on which a member sends; fewer than there are others.</param>
-    /// <param name="first">The number of rings on which the origin sends: as many, or more. If there are no more
-    /// others, it sends to all.</param>
+    /// <param name="rings">The number of rings on which a member sends; less than the number of other members.</param>
+    /// <param name="first">The number of rings on which the origin sends; at least <paramref name="rings"/>. If it is
+    /// at least the number of other members, the origin sends to all.</param>
     /// <param name="loss">The share of copies lost.</param>
-    /// <param name="isOnce">Whether a member that is the successor on several rings gets one copy, as from a node;
-    /// otherwise it gets one for each ring.</param>
+    /// <param name="isOnce">Whether a member that is the successor on several rings gets only one copy, as on real
+    /// nodes. Otherwise it gets one copy per ring.</param>
     public static RingEstimate Of(int nodes, int live, int rings, int first, double loss, bool isOnce)
     {
         int peers = nodes - 1;
@@ -69,11 +73,12 @@ internal readonly record struct RingEstimate(
     public static double DistinctSuccessors(int peers, int rings) =>
         rings >= peers ? peers : peers * (1 - Math.Pow(1 - (1.0 / peers), rings));
 
-    /// <summary>Gets the probability that no copy arrives at a member from some senders, of which one is the
-    /// origin.</summary>
+    /// <summary>
+    /// Gets the probability that a member receives no copy from a number of senders that includes the origin.
+    /// </summary>
     private static double Missed(double senders, int peers, int rings, int first, double loss, bool isOnce)
     {
-        // More rings than these reach all members, unless almost all copies are lost.
+        // More rings than this reach all members, unless almost all copies are lost.
         int counted = Math.Min(rings, CountedRings);
         Span<double> preceding = stackalloc double[counted + 1];
         preceding.Clear();
@@ -88,7 +93,8 @@ internal readonly record struct RingEstimate(
             }
         }
 
-        // If the origin is not among them, it may precede the member on its further rings.
+        // If the origin is not among these predecessors, it may still precede the member on one of its additional
+        // rings.
         double further = first >= peers ? 1 : 1 - Math.Pow(1 - (1.0 / peers), first - rings);
         double missed = 0;
         double lost = 1;

@@ -1,22 +1,26 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The route that a rumor's origin has chosen. It travels with the payload, so that all members use the same
-/// one.</summary>
-/// <param name="Strategy">The strategy.</param>
+/// <summary>
+/// The route that the strategy Auto chose at a rumor's origin. It travels with the payload as a 32-bit number, so that
+/// all members forward the rumor in the same way.
+/// </summary>
+/// <param name="Strategy">The kind of route.</param>
 /// <param name="Fanout">The number of members to which each node sends.</param>
 internal readonly record struct RumorRoute(PlannedStrategy Strategy, int Fanout)
 {
-    /// <summary>The largest fan-out of a route, also of one from a peer.</summary>
+    /// <summary>The maximum fan-out of a route. It also caps routes that arrive from peers.</summary>
     public const int FanoutLimit = 16;
 
-    /// <summary>The position of the bits that hold the size of a block of rumors with the same rings.</summary>
+    /// <summary>The position of the bits that hold the block size; see <see cref="StreamBlocks"/>.</summary>
     public const int BlockPosition = 9;
 
-    /// <summary>The largest value of these bits.</summary>
+    /// <summary>The maximum value of the bits that hold the block size.</summary>
     public const uint BlockLimit = 15;
 
-    /// <summary>The route of the first twin tree. To 0.1.1443 and older it is a broadcast, which they do not
-    /// forward.</summary>
+    /// <summary>
+    /// The encoded route of the first twin tree. Nodes of 0.1.1443 or older read it as a broadcast, and do not forward
+    /// it.
+    /// </summary>
     private const uint FirstTwin = (uint)PlannedStrategy.Broadcast | (1 << StrategyBits) | (1 << (TwinPosition - 1));
     private const int TwinPosition = 14;
     private const uint TwinMask = 31 << TwinPosition;
@@ -24,11 +28,16 @@ internal readonly record struct RumorRoute(PlannedStrategy Strategy, int Fanout)
     private const int RelaysPosition = 19;
     private const uint RelaysMask = 3;
 
-    /// <summary>One relay in each other zone. The two higher numbers take turns in a saturated stream.</summary>
+    /// <summary>
+    /// The value of <see cref="Relays"/> for one relay in each other zone. The slices of a saturated stream alternate
+    /// between the two higher values.
+    /// </summary>
     private const uint FarRelays = 1;
     private const uint FanoutMask = (1 << (BlockPosition - StrategyBits)) - 1;
 
-    /// <summary>Gets the bits of the value that hold the size of the rumor's block; 0 if it is in none.</summary>
+    /// <summary>
+    /// Gets the encoded bits that hold the size of the rumor's block; 0 if the rumor is not in a block.
+    /// </summary>
     public uint Block { get; init; }
 
     /// <summary>Gets the number of the twin tree that the rumor takes; null for any other route.</summary>
@@ -37,15 +46,18 @@ internal readonly record struct RumorRoute(PlannedStrategy Strategy, int Fanout)
     /// <summary>Gets a value indicating whether the rumor reaches other zones through relays.</summary>
     public bool IsRelayed => Relays > 0;
 
-    /// <summary>Gets a value indicating whether the rumor belongs to a saturated stream, whose slices take different
-    /// members.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the rumor belongs to a saturated stream, whose slices use different forwarders.
+    /// </summary>
     public bool IsSliced => Twin is not null || Relays > FarRelays;
 
     private uint Relays { get; init; }
 
-    /// <summary>Gets the route through relays. To 0.1.1752 and older it is a broadcast, which they do not forward.</summary>
-    /// <param name="slice">The slice of a saturated stream, or null. With equal routes, slices would merge into one
-    /// frame.</param>
+    /// <summary>
+    /// Gets the route through relays. Nodes of 0.1.1752 or older read it as a broadcast, and do not forward it.
+    /// </summary>
+    /// <param name="slice">The slice of a saturated stream, or null. Consecutive slices get different routes, so that
+    /// they do not merge into one frame.</param>
     public static RumorRoute OfRelays(StreamSlice? slice) =>
         new(PlannedStrategy.Broadcast, Fanout: 1) { Relays = FarRelays + (slice is { } one ? 1 + (one.Number % 2) : 0) };
 

@@ -10,12 +10,13 @@ namespace NodeGroups.Protocol;
 /// <param name="Rounds">The approximate number of rounds until all have it; null if that is not expected.</param>
 /// <param name="PayloadSendsPerLiveNode">The expected number of copies sent for each live node.</param>
 /// <remarks>
-/// Loss and crashes are independent, and crashes are not noticed: dead nodes still get copies. With a the probability
-/// that a copy arrives at a live node, the share r that a push leaves out solves r = e^(−f a (1−r)) for uniform
-/// targets and r = (1 − a (1−r))^f on rings, where each node is the target of exactly f; the probability of
-/// extinction solves x = (1 − a + a x)^f. Up to <see cref="PushChain.NodeLimit"/> nodes and 64 targets the
-/// reliability of a uniform push is exact. Rounds are those of the mean, until fewer than e^(−γ) nodes are left out.
-/// Pure and thread-safe.
+/// <para>Losses and crashes are independent, and crashes go undetected, so dead nodes still get copies. Let f be the
+/// fan-out, and a the probability that a copy arrives at a live node. The share r of nodes that a push misses solves r
+/// = e^(−f a (1−r)) for uniform targets. On rings, where each node is the target of exactly f nodes, it solves r = (1 −
+/// a (1−r))^f. The probability of extinction solves x = (1 − a + a x)^f.</para>
+/// <para>The reliability of a uniform push is exact for up to <see cref="PushChain.NodeLimit"/> nodes and 64 targets.
+/// Rounds are counted until the mean number of uninformed nodes is below e^(−γ). The methods are pure and
+/// thread-safe.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SpreadEstimate(
@@ -39,7 +40,8 @@ public sealed record SpreadEstimate(
     /// <returns>The estimate.</returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     /// <remarks>
-    /// Above the chain's limit P(all) = exp(−L (1 − q f/(n−1))^(L−1)); Kermarrec, Massoulié and Ganesh, 2003.
+    /// Above <see cref="PushChain.NodeLimit"/> nodes, the reliability is exp(−L (1 − q f/(n−1))^(L−1)), for L live
+    /// nodes among n, fan-out f and q = 1 − loss (Kermarrec, Massoulié and Ganesh, 2003).
     /// </remarks>
     public static SpreadEstimate Push(int nodes, int live, int fanout, double loss) =>
         PushModel.Estimate(nodes, live, fanout, loss);
@@ -50,7 +52,8 @@ public sealed record SpreadEstimate(
     /// <param name="fanout">The distinct targets of one node in each round: 1 to <paramref name="nodes"/> −
     /// 1.</param>
     /// <param name="loss">The probability that a message is lost: at least 0 and below 1.</param>
-    /// <returns>The estimate. Its copies are within 15 %; with two partners among four nodes 20 % too few.</returns>
+    /// <returns>The estimate. The number of copies is accurate to within 15 %, but is 20 % too low for two partners
+    /// among four nodes.</returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     public static SpreadEstimate PushForever(int nodes, int live, int fanout, double loss) =>
         ExchangeModel.Estimate(nodes, live, fanout, loss, pushes: true, pulls: false);
@@ -65,8 +68,8 @@ public sealed record SpreadEstimate(
     /// <returns>The estimate.</returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     /// <remarks>
-    /// A request and its answer must both arrive: u ← u (1 − q² (1 − u))^f without dead nodes; Karp,
-    /// Schindelhauer, Shenker and Vöcking, 2000.
+    /// A request and its reply must both arrive. Without dead nodes, each round changes the uninformed share u to u (1
+    /// − q² (1 − u))^f, for fan-out f and q = 1 − loss (Karp, Schindelhauer, Shenker and Vöcking, 2000).
     /// </remarks>
     public static SpreadEstimate Pull(int nodes, int live, int fanout, double loss) =>
         ExchangeModel.Estimate(nodes, live, fanout, loss, pushes: false, pulls: true);
@@ -94,7 +97,7 @@ public sealed record SpreadEstimate(
     /// 1.</param>
     /// <param name="loss">The probability that a message is lost: at least 0 and below 1.</param>
     /// <param name="activeRounds">The number of rounds in which an informed node sends digests; at least 1.</param>
-    /// <returns>The estimate; its rounds are rounds of digests, its sends the payloads pulled.</returns>
+    /// <returns>The estimate. Its rounds are rounds of digests, and its sends are the pulled payloads.</returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     /// <remarks>Digest, pull and payload must arrive; Demers et al., 1987.</remarks>
     public static SpreadEstimate AntiEntropy(int nodes, int live, int fanout, double loss, int activeRounds) =>
@@ -108,16 +111,17 @@ public sealed record SpreadEstimate(
     /// 1.</param>
     /// <param name="loss">The probability that a message is lost: at least 0 and below 1.</param>
     /// <param name="usesFeedback">Whether only contacts with nodes that knew the rumor before the round count.</param>
-    /// <param name="usesCoin">Whether a node stops with probability 1/k after each contact that counts; otherwise it
-    /// stops after k of them, with feedback k in a row.</param>
+    /// <param name="usesCoin">Whether a node stops with probability 1/k after each counted contact. Otherwise it stops
+    /// after k counted contacts, which must be consecutive if there is feedback.</param>
     /// <param name="k">How soon a node loses interest; 1 to 1,000.</param>
     /// <returns>The estimate. Below 100 nodes it is too high.</returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     /// <remarks>
-    /// The difference equations of the mean, of which those of Demers et al. (1987) are the limit for short rounds:
-    /// with feedback and coin s = e^(−(k+1)(1−s)). A contact with an uninformed node resets the count; a message
-    /// that is lost or meets a dead node changes nothing. Without feedback a rumor can die out among the first few
-    /// nodes: x = E[(1 − a + a x)^m] with m copies of a node.
+    /// The model iterates difference equations for the mean. For short rounds, they approach the equations of Demers et
+    /// al. (1987): with feedback and a coin, the missed share solves s = e^(−(k+1)(1−s)). A contact with an uninformed
+    /// node resets the count, and a message that is lost or goes to a dead node changes nothing. Without feedback, a
+    /// rumor can die out among the first few nodes. That probability solves x = E[(1 − a + a x)^m], where m is the
+    /// number of copies that a node sends.
     /// </remarks>
     public static SpreadEstimate Mongering(
         int nodes, int live, int fanout, double loss, bool usesFeedback, bool usesCoin, int k) =>
@@ -155,7 +159,7 @@ public sealed record SpreadEstimate(
         SpreadMath.Check(nodes, live, fanout, loss);
         if (fanout == 1)
         {
-            // Every informed node sends one copy, the last of the ring to the origin.
+            // Every informed node sends one copy. The last node of the ring sends its copy to the origin.
             SpreadEstimate ring = Tree(nodes, live, 1, loss);
             return ring with { PayloadSendsPerLiveNode = nodes == 1 ? 0 : ring.Coverage };
         }
@@ -203,8 +207,8 @@ public sealed record SpreadEstimate(
             depth++;
         }
 
-        // All are reached if no copy between live nodes is lost and no dead node has a live descendant; a node is
-        // reached if all above it live and no copy on the path is lost.
+        // All nodes are reached if no copy between live nodes is lost and no dead node has a live descendant. One node
+        // is reached if all its ancestors are alive and no copy on its path is lost.
         double reliability = Math.Pow(arrival, live - 1) * DeadLeaves.Chance(nodes, nodes - live, children);
         return new SpreadEstimate(reliability, expected / live, 0, depth, sends / live);
     }
@@ -230,10 +234,8 @@ public sealed record SpreadEstimate(
     /// <param name="live">The live nodes, the origin included: 1 to <paramref name="nodes"/>.</param>
     /// <param name="loss">The probability that a message is lost: at least 0 and below 1.</param>
     /// <param name="reliability">The required probability; above 0 and below 1.</param>
-    /// <returns>
-    /// The smallest f with L (1 − q f/(n−1))^(L−1) ≤ −ln(reliability); all others when there is none. Without
-    /// faults the same as <see cref="Fanout.ForReliability"/>.
-    /// </returns>
+    /// <returns>The smallest f with L (1 − q f/(n−1))^(L−1) ≤ −ln(reliability), or the number of other nodes if there
+    /// is no such f. Without faults, the result equals that of <see cref="Fanout.ForReliability"/>.</returns>
     /// <exception cref="ArgumentOutOfRangeException">An argument is out of its range.</exception>
     public static int TargetsFor(int nodes, int live, double loss, double reliability) =>
         PushModel.TargetsFor(nodes, live, loss, reliability);

@@ -1,9 +1,11 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>The common formulas of <see cref="SpreadEstimate"/>. They compute the mean of each round.</summary>
+/// <summary>
+/// The formulas and argument checks that the gossip models behind <see cref="SpreadEstimate"/> share.
+/// </summary>
 internal static class SpreadMath
 {
-    /// <summary>The most rounds, or steps of an iteration.</summary>
+    /// <summary>The maximum number of rounds, or of steps in an iteration.</summary>
     public const int RoundLimit = 100_000;
 
     /// <summary>Below this mean number of uninformed nodes, e^(−γ), a spread counts as complete.</summary>

@@ -2,10 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The shape of the stripes of a large payload; see <see cref="StripePlan"/>.</summary>
+/// <summary>
+/// Predicts the shape and reach of the trees along which the chunks of a large payload travel. Each tree carries one
+/// share of the chunks, called a stripe; see <see cref="StripePlan"/>.
+/// </summary>
 /// <param name="Stripes">The number of stripes.</param>
 /// <param name="Depth">The number of hops from the origin to the last member of a stripe.</param>
-/// <param name="Busiest">The number of payloads that the busiest member uploads.</param>
+/// <param name="Busiest">The number of copies of the payload that the busiest member uploads.</param>
 /// <param name="Chunks">The number of chunks.</param>
 internal readonly record struct StripedEstimate(int Stripes, int Depth, double Busiest, long Chunks)
 {
@@ -39,8 +42,8 @@ internal readonly record struct StripedEstimate(int Stripes, int Depth, double B
 
     /// <summary>Estimates the reach of the stripes' trees, before members request missing chunks elsewhere.</summary>
     /// <remarks>
-    /// A member has everything if in each stripe that has chunks the inner members above it are running, and each chunk
-    /// arrives at each hop. In large groups the mean over some of the members stands for all.
+    /// A member receives all chunks if its ancestors in each nonempty stripe are alive, and no chunk is lost on any
+    /// hop. In a large group, the mean is taken over a sample of 64 members.
     /// </remarks>
     public SpreadEstimate Eager(int members, int live, double loss)
     {
@@ -72,7 +75,7 @@ internal readonly record struct StripedEstimate(int Stripes, int Depth, double B
             all, (1 + (others * complete)) / live, 0, Depth, others / live / (1 - loss));
     }
 
-    /// <summary>Returns the probability that none of some members is dead.</summary>
+    /// <summary>Returns the probability that none of a given number of members is dead.</summary>
     private static double NoneDead(int some, int count, int dead)
     {
         double share = (long)some + dead > count ? 0 : 1;
@@ -84,7 +87,9 @@ internal readonly record struct StripedEstimate(int Stripes, int Depth, double B
         return share;
     }
 
-    /// <summary>Counts the inner members above a place in all stripes, and the hops of all chunks to it.</summary>
+    /// <summary>
+    /// Counts a position's ancestors in all stripes, and the total hops of all chunks to that position.
+    /// </summary>
     private (int Above, long Hops) WayTo(int place, int used, int count)
     {
         int above = 0;

@@ -4,8 +4,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The sizes of encoded gossip messages, measured once with the codec.</summary>
-/// <remarks>The group's name has six letters and the topic five.</remarks>
+/// <summary>
+/// The encoded sizes of typical gossip messages, for predicting traffic. They are measured once with the real codec.
+/// </summary>
+/// <remarks>The sizes assume a group name of six letters and a topic of five letters.</remarks>
 internal sealed class WireSizes
 {
     private const int OriginsLimit = 64;
@@ -31,7 +33,6 @@ internal sealed class WireSizes
         ChunkHeader = Measure(new GossipChunk(group, origin, sequence, 1, new byte[1])) - 1;
     }
 
-    /// <summary>Gets the sizes.</summary>
     public static WireSizes Usual { get; } = new();
 
     /// <summary>Gets the bytes of a rumor without its payload.</summary>
@@ -50,7 +51,9 @@ internal sealed class WireSizes
     /// <param name="origins">The number of origins with retained rumors.</param>
     public long Digest(int origins) => _digests[Math.Min(origins, _digests.Length - 1)];
 
-    /// <summary>Gets the size of the pulls that request some rumors of some origins.</summary>
+    /// <summary>
+    /// Gets the total size of the pulls for a set of rumors (one bit per rumor) from a number of origins.
+    /// </summary>
     public long Pull(int origins, ulong rumors) =>
         (origins * OnePull) + (_pullSequence * (BitOperations.PopCount(rumors) - origins));
 
