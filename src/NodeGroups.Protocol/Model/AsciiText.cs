@@ -1,11 +1,15 @@
 namespace NodeGroups.Protocol;
 
 /// <summary>Checks the characters of short texts, such as names and hosts.</summary>
-/// <remarks>The vector code of <see cref="System.Buffers.SearchValues"/> is compiled in every process, which takes
-/// longer than these loops ever do.</remarks>
+/// <remarks>
+/// The vectorized code of <see cref="System.Buffers.SearchValues"/> must be JIT-compiled in every process, which takes
+/// longer than these simple loops ever run.
+/// </remarks>
 internal static class AsciiText
 {
-    /// <summary>Returns whether each character is an ASCII letter, a digit or one of some others.</summary>
+    /// <summary>
+    /// Returns whether each character is an ASCII letter, a digit or one of <paramref name="others"/>.
+    /// </summary>
     public static bool HasOnlyLettersDigitsAnd(ReadOnlySpan<char> text, string others)
     {
         foreach (char c in text)

@@ -1,6 +1,8 @@
 namespace NodeGroups.Protocol.Calls;
 
-/// <summary>An item with a deadline, which knows its index in a <see cref="DeadlineHeap{T}"/>.</summary>
+/// <summary>
+/// The base class of items in a <see cref="DeadlineHeap{T}"/>. An item stores its deadline and its index in the heap.
+/// </summary>
 internal abstract class Deadlined
 {
     /// <summary>Gets or sets the deadline; set it only while the item is in no heap.</summary>
@@ -13,15 +15,14 @@ internal abstract class Deadlined
 /// <summary>A binary heap ordered by deadline, from which any item can be removed.</summary>
 /// <typeparam name="T">The item type.</typeparam>
 /// <remarks>
-/// A deadline that is added after all earlier ones takes one comparison. The order of equal deadlines depends only on
-/// the operations before, so simulated runs can be repeated.
+/// Adding an item with the latest deadline takes one comparison. The order of equal deadlines depends only on the
+/// preceding operations, so simulated runs are repeatable.
 /// </remarks>
 internal sealed class DeadlineHeap<T>
     where T : Deadlined
 {
     private readonly List<T> _items = [];
 
-    /// <summary>Gets the number of items.</summary>
     public int Count => _items.Count;
 
     /// <summary>Gets the earliest deadline; never if the heap is empty.</summary>
@@ -30,7 +31,6 @@ internal sealed class DeadlineHeap<T>
     /// <summary>Gets the earliest item, or null.</summary>
     public T? First => _items.Count == 0 ? null : _items[0];
 
-    /// <summary>Adds an item.</summary>
     public void Add(T item)
     {
         item.HeapIndex = _items.Count;

@@ -1,27 +1,38 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>The bytes that may be under way. They double in a round trip while answers are prompt, and halve while
-/// those have waited in queues.</summary>
+/// <summary>
+/// A congestion window that limits the bytes in flight, based on the delay of replies. It doubles per round trip while
+/// replies are fast, and halves while their delay indicates a queue.
+/// </summary>
 internal sealed class DelayWindow(int smallest, int first, int largest)
 {
-    /// <summary>So many late answers in a row at the smallest window show that the way itself has become
-    /// longer.</summary>
+    /// <summary>
+    /// After this many consecutive late replies at the smallest window, the route itself is assumed to have become
+    /// longer.
+    /// </summary>
     private const int LateAnswersLimit = 8;
 
-    /// <summary>A longer delay comes from a slow link, and not from a distance.</summary>
+    /// <summary>A longer delay is caused by a slow link, not by distance.</summary>
     private static readonly TimeSpan s_longestRoundTrip = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>The window can double again before a late answer shows, and probes wait in the same queues.</summary>
+    /// <summary>
+    /// The tolerated queueing delay. It is short because the window can double again before a late reply arrives, and
+    /// membership probes wait in the same queues.
+    /// </summary>
     private static readonly TimeSpan s_queueTime = TimeSpan.FromMilliseconds(100);
 
     private int _lateAnswers;
 
     public int Bytes { get; private set; } = first;
 
-    /// <summary>Gets the delay without queues: the shortest one on the present way; null before the first answer.</summary>
+    /// <summary>
+    /// Gets the delay without queueing, which is the shortest delay on the current route; null before the first reply.
+    /// </summary>
     public TimeSpan? RoundTrip { get; private set; }
 
-    /// <summary>Records how long some bytes have been under way, and how much of that may have passed outside the link.</summary>
+    /// <summary>
+    /// Records a reply. <paramref name="excused"/> is the part of its delay that may have been spent outside the link.
+    /// </summary>
     public void OnAnswer(int bytes, TimeSpan delay, TimeSpan excused = default)
     {
         RoundTrip = TimeSpan.Min(delay, RoundTrip ?? delay);

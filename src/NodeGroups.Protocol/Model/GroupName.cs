@@ -29,7 +29,9 @@ public readonly record struct GroupName : IComparable<GroupName>
     /// <summary>Gets the built-in group that contains only this node.</summary>
     public static GroupName Local { get; } = new("local");
 
-    /// <summary>Gets the name by which a member's record shows <see cref="Member.IsDraining"/>. It has no view.</summary>
+    /// <summary>
+    /// Gets the pseudo-group that marks a member's record as <see cref="Member.IsDraining"/>. It has no view.
+    /// </summary>
     internal static GroupName Draining { get; } = new("nodegroups.draining");
 
     /// <summary>Gets the name as a string, or an empty string for the default value.</summary>

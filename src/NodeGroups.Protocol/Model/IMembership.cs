@@ -1,12 +1,14 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>What membership knows of the other nodes and of this one, as gossip needs it.</summary>
+/// <summary>
+/// Gives the gossip engine the membership protocol's view of the health of other nodes and of this node.
+/// </summary>
 internal interface IMembership
 {
-    /// <summary>Gets how promptly this node runs.</summary>
+    /// <summary>Gets how far this node's process lags in running timers and queued work.</summary>
     OwnPace Pace { get; }
 
-    /// <summary>Returns whether a node is a member of the cluster, or has lately been one.</summary>
+    /// <summary>Returns whether a node is a current or recent member of the cluster.</summary>
     bool IsKnown(NodeId node);
 
     /// <summary>Returns whether a node is a member that has neither left nor died.</summary>
@@ -18,6 +20,8 @@ internal interface IMembership
     /// <summary>Returns the shortest round trip to a member; zero if none is known.</summary>
     TimeSpan FindDistance(NodeId member);
 
-    /// <summary>Returns whether a full link or this node's own delay explains so long a silence of a member.</summary>
+    /// <summary>
+    /// Returns whether a full link or this node's own lag can explain a member's silence of the given length.
+    /// </summary>
     bool IsSilenceExplained(NodeId member, TimeSpan silence);
 }

@@ -9,7 +9,7 @@ internal static class Ipv6Text
     private const int Groups = 8;
     private const int None = Groups + 1;
 
-    /// <summary>The longest address, and the sign before a zone.</summary>
+    /// <summary>The length of the longest address, plus the <c>%</c> before a zone.</summary>
     private const int LengthLimit = 40;
 
     private static readonly SearchValues<char> s_digits = SearchValues.Create("0123456789ABCDEFabcdef");
@@ -129,7 +129,7 @@ internal static class Ipv6Text
     }
 
     /// <summary>Reads groups of one to four hexadecimal digits.</summary>
-    /// <returns>Their number; <see cref="None"/> if one is not valid, or if there are too many.</returns>
+    /// <returns>The number of groups; <see cref="None"/> if a group is invalid, or if there are too many.</returns>
     private static int ReadGroups(ReadOnlySpan<char> text, bool mayEndInIpv4, Span<ushort> groups)
     {
         for (int count = 0; count < Groups; count++)

@@ -1,10 +1,13 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>The latency of messages, learned from round trips: the mean, and a bound that few exceed.</summary>
+/// <summary>
+/// Estimates the network's one-way latency from round trips, as a mean and an upper bound that few messages exceed.
+/// </summary>
 /// <remarks>
-/// Mean and mean deviation are moving averages with weights 1/8 and 1/4, and the bound is the mean and four deviations,
-/// like the timer of TCP (RFC 6298): on a busy machine, or with near and far peers, the bound grows more than the mean.
-/// One way is half of a round trip. Only the machine writes; other threads may read a slightly old value.
+/// As for TCP's retransmission timer (RFC 6298), the mean and the mean deviation are moving averages with weights 1/8
+/// and 1/4, and the bound is the mean plus four deviations. So on a busy machine, or with both near and distant peers,
+/// the bound grows more than the mean. The one-way latency is half of a round trip. Only the protocol's state machine
+/// writes; other threads may read a slightly stale value.
 /// </remarks>
 internal sealed class LatencyEstimate
 {
@@ -20,7 +23,7 @@ internal sealed class LatencyEstimate
     {
     }
 
-    /// <summary>Creates an estimate as a node has it after some time.</summary>
+    /// <summary>Creates an estimate with given values, as if they had been measured.</summary>
     /// <param name="roundTrip">The mean round trip.</param>
     /// <param name="deviation">The mean absolute deviation of round trips from it.</param>
     public LatencyEstimate(TimeSpan roundTrip, TimeSpan deviation) =>
@@ -32,7 +35,7 @@ internal sealed class LatencyEstimate
     /// <summary>Gets the mean round trip; zero when it is not known.</summary>
     public TimeSpan RoundTrip => new(_roundTrip);
 
-    /// <summary>Gets the mean time of one way; zero when it is not known.</summary>
+    /// <summary>Gets the mean one-way latency; zero when it is not known.</summary>
     public TimeSpan Mean => new(_roundTrip / 2);
 
     /// <summary>Gets the one-way time that few messages exceed: at most a second; zero when it is not known.</summary>
@@ -48,7 +51,8 @@ internal sealed class LatencyEstimate
             return;
         }
 
-        // A single late answer says little about the latency. If more of them follow, the estimate grows.
+        // A single late reply says little about the latency, so its effect is capped. If more follow, the estimate
+        // grows.
         ticks = Math.Min(ticks, Deviations * (_roundTrip + (Deviations * _deviation)));
         _deviation += (Math.Abs(ticks - _roundTrip) - _deviation) / DeviationShare;
         _roundTrip += (ticks - _roundTrip) / MeanShare;

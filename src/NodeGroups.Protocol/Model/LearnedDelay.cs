@@ -2,11 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The time to wait for something that usually arrives by itself: a multiple of the longest recent lag, within
-/// limits.</summary>
+/// <summary>
+/// An adaptive timeout for something that usually arrives without being requested. It is a multiple of the longest
+/// recently observed lag, up to a maximum.
+/// </summary>
 /// <remarks>
-/// Counts the last 256 to 512 lags, so that a single long one is forgotten after a while. Where nothing arrives by
-/// itself any more, <see cref="Shorten"/> shortens the time instead; where lags are rare, <see cref="Limit"/> does.
+/// Only the last 256 to 512 lags count, so a single long lag is eventually forgotten. That requires new samples. Call
+/// <see cref="Shorten"/> if nothing arrives unrequested any more, or <see cref="Limit"/> if samples are rare.
 /// </remarks>
 internal struct LearnedDelay(int factor, TimeSpan maximum)
 {
@@ -18,7 +20,7 @@ internal struct LearnedDelay(int factor, TimeSpan maximum)
     /// <summary>Gets the longest recent lag.</summary>
     public readonly TimeSpan Longest => TimeSpan.Max(_longest, _longestBefore);
 
-    /// <summary>Gets the time to wait, but at least a minimum.</summary>
+    /// <summary>Gets the timeout, or <paramref name="minimum"/> if that is longer.</summary>
     public readonly TimeSpan AtLeast(TimeSpan minimum) =>
         TimeSpan.Max(minimum, TimeSpan.Min(factor * Longest, maximum));
 
@@ -35,14 +37,14 @@ internal struct LearnedDelay(int factor, TimeSpan maximum)
         _longest = TimeSpan.Max(lag, _longest);
     }
 
-    /// <summary>Reduces longer lags to this one.</summary>
+    /// <summary>Caps the recorded lags at <paramref name="lag"/>.</summary>
     public void Limit(TimeSpan lag)
     {
         _longest = TimeSpan.Min(lag, _longest);
         _longestBefore = TimeSpan.Min(lag, _longestBefore);
     }
 
-    /// <summary>Records that nothing arrived by itself: the time becomes an eighth shorter.</summary>
+    /// <summary>Shortens the timeout by an eighth, after a wait in which nothing arrived.</summary>
     public void Shorten()
     {
         _longest -= _longest / 8;

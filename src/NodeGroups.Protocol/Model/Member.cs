@@ -25,8 +25,10 @@ public sealed class Member(
     uint incarnation,
     IReadOnlyList<GroupName> groups)
 {
-    /// <summary>The tag that holds a node's zone. Released nodes cannot set it, so it also proves that a node
-    /// relays.</summary>
+    /// <summary>
+    /// The tag that holds a node's zone. Nodes of 0.1.1752 or older cannot set it, so it also proves that the node can
+    /// act as a relay for its zone.
+    /// </summary>
     internal const string ZoneTag = "nodegroups.zone";
 
     /// <summary>Gets the node's ID. A restarted node has a new ID.</summary>
@@ -66,8 +68,10 @@ public sealed class Member(
     [JsonIgnore]
     public bool IsPresent => Status is MemberStatus.Alive or MemberStatus.Suspect;
 
-    /// <summary>Gets a value indicating whether the node stops, and only finishes its running work. The protocol treats it as
-    /// any member, but other applications do not see it.</summary>
+    /// <summary>
+    /// Gets a value indicating whether the node is shutting down and only finishes its running work. The protocol
+    /// treats it like any member, but applications on other nodes do not see it.
+    /// </summary>
     internal bool IsDraining { get; } = groups.Count > 0 && groups.Contains(GroupName.Draining);
 
     /// <summary>Gets the node's zone; null if it has none, or its tags have not arrived.</summary>

@@ -1,20 +1,26 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>One member that differs between two lists: it has come, has gone, or has another record.</summary>
-/// <remarks>Views share the records that have not changed. So finding and applying a difference reads only a few of
-/// them, which matters among a thousand members: most are not in the processor's cache.</remarks>
-/// <param name="Before">The record in the earlier list; null if the member has come.</param>
-/// <param name="After">The record in the later list; null if the member has gone.</param>
+/// <summary>
+/// One difference between two member lists: a member that was added, was removed or has a changed record.
+/// </summary>
+/// <remarks>
+/// Views share the records that have not changed, so finding and applying differences reads only a few records. This
+/// matters with a thousand members, because most records are not in the processor's cache.
+/// </remarks>
+/// <param name="Before">The record in the earlier list; null if the member was added.</param>
+/// <param name="After">The record in the later list; null if the member was removed.</param>
 internal readonly record struct MemberDifference(Member? Before, Member? After)
 {
-    /// <summary>The order of views. Members of a defined group that have not been reached have no id yet.</summary>
+    /// <summary>
+    /// Orders members by ID, then by address, because unreached members of a defined group have no ID yet.
+    /// </summary>
     private static readonly Comparer<Member> s_order = Comparer<Member>.Create(static (left, right) =>
         left.Id.CompareTo(right.Id) is not 0 and int order ? order : left.Address.CompareTo(right.Address));
 
     /// <summary>Gets the latest record.</summary>
     public Member Member => After ?? Before!;
 
-    /// <summary>Returns the differences between two lists in the order of views, in that order.</summary>
+    /// <summary>Returns the differences between two lists. The lists and the result are sorted like a view.</summary>
     public static List<MemberDifference> Between(ReadOnlySpan<Member> before, ReadOnlySpan<Member> after)
     {
         List<MemberDifference> differences = [];
@@ -36,7 +42,9 @@ internal readonly record struct MemberDifference(Member? Before, Member? After)
         return differences;
     }
 
-    /// <summary>Returns a list with differences applied. Both must be in the order of views.</summary>
+    /// <summary>
+    /// Returns a list with differences applied. The members and the differences must be sorted like a view.
+    /// </summary>
     public static Member[] Apply(ReadOnlySpan<Member> members, List<MemberDifference> differences)
     {
         int count = members.Length;

@@ -1,16 +1,20 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Decides which of two records of a node is newer. The order is total, and the same on every node.</summary>
+/// <summary>
+/// Decides which of two membership records of the same node is newer, as in SWIM. The order is total, and the same on
+/// every node.
+/// </summary>
 /// <remarks>
-/// The chain, from weakest to strongest:
-/// <c>Alive(0) &lt; Suspect(0) &lt; Dead(0) &lt; Left(0) &lt; Alive(1) &lt; Suspect(1) &lt; Dead(1) &lt; …</c>.
-/// Only Alive(j) with j &gt; i replaces Dead(i) and Left(i), and only the member itself raises its incarnation. So a
-/// member that was removed by mistake, or by a false message, can always return; one that leaves raises its incarnation
-/// a last time.
+/// From oldest to newest, with the incarnation in parentheses: <c>Alive(0) &lt; Suspect(0) &lt; Dead(0) &lt; Left(0)
+/// &lt; Alive(1) &lt; Suspect(1) &lt; Dead(1) &lt; …</c>. Only a higher incarnation brings back a member that is dead
+/// or has left, and only the member itself raises its incarnation. So a member that was removed by mistake, or by a
+/// false message, can always return. A member that leaves raises its incarnation one last time.
 /// </remarks>
 internal static class MemberPrecedence
 {
-    /// <summary>The largest accepted incarnation: far from overflow, so that a member can always object.</summary>
+    /// <summary>
+    /// The largest accepted incarnation. It is far from overflow, so that a member can always refute a suspicion.
+    /// </summary>
     public const uint IncarnationLimit = uint.MaxValue / 2;
 
     /// <summary>The largest accepted step between two incarnations of one member.</summary>
@@ -24,7 +28,9 @@ internal static class MemberPrecedence
         ? candidate.Incarnation > current.Incarnation
         : candidate.Status > current.Status;
 
-    /// <summary>Returns whether a received incarnation is plausible. Drop others.</summary>
+    /// <summary>
+    /// Returns whether a received incarnation is plausible. The caller must drop an implausible record.
+    /// </summary>
     /// <param name="heard">The received incarnation.</param>
     /// <param name="recorded">The present incarnation, or 0 if the member is new.</param>
     /// <param name="isNew">Whether the member is new.</param>

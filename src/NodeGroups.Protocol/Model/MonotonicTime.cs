@@ -1,8 +1,11 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>A time on a clock that never goes back, counted from an origin that the shell chooses.</summary>
+/// <summary>
+/// A point in time on a clock that never goes back. The code that runs the protocol, a node or the simulator, chooses
+/// the clock's origin.
+/// </summary>
 /// <remarks>
-/// The protocol reads no clock: every input carries its time. Compare only times from the same shell. The resolution is
+/// The protocol reads no clock: every input carries its time. Compare only times from the same clock. The resolution is
 /// 100 nanoseconds, as in <see cref="TimeSpan"/>.
 /// </remarks>
 public readonly record struct MonotonicTime : IComparable<MonotonicTime>

@@ -1,6 +1,6 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Compares an id with members and peers, to search them in the order of ids.</summary>
+/// <summary>Compares a node ID with members or peers, for a binary search in a list that is sorted by ID.</summary>
 internal readonly struct NodeIdOrder(NodeId id) : IComparable<Member>, IComparable<Peer>
 {
     public int CompareTo(Member? other) => id.CompareTo(other!.Id);

@@ -1,15 +1,23 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>How promptly this node's process runs, as its shell measures it. The default is a prompt process.</summary>
+/// <summary>
+/// Describes how late this node's own process runs its timers and queued work. The default value means no lag.
+/// </summary>
+/// <remarks>
+/// In a starved process, replies wait in the thread pool's queue while timeouts expire. The protocol uses this value to
+/// avoid blaming peers for that delay.
+/// </remarks>
 /// <param name="Delay">The longest recent wait of a timer or a work item; zero if none was noticeable.</param>
-/// <param name="Spell">For how long such waits have recurred; zero for a single one.</param>
-/// <param name="Calm">The time since the last of them has ended.</param>
+/// <param name="Spell">How long such waits have kept recurring; zero for a single wait.</param>
+/// <param name="Calm">The time since the last such wait ended.</param>
 internal readonly record struct OwnPace(TimeSpan Delay, TimeSpan Spell, TimeSpan Calm = default)
 {
-    /// <summary>A request and its answer pass the pool's queue up to eight times, and the waits vary.</summary>
+    /// <summary>
+    /// A request and its reply pass through the thread pool's queue up to eight times, and the waits vary.
+    /// </summary>
     private const int DelaysPerExchange = 16;
 
-    /// <summary>A spell is noticed only some time after its start.</summary>
+    /// <summary>A safety factor, because a period of lag is detected only some time after it starts.</summary>
     private const int SpellMargin = 4;
 
     private static readonly TimeSpan s_late = TimeSpan.FromMilliseconds(200);
@@ -18,14 +26,18 @@ internal readonly record struct OwnPace(TimeSpan Delay, TimeSpan Spell, TimeSpan
     /// <summary>Gets whether the delay alone can make a peer seem silent for a second.</summary>
     public bool IsLate => Delay >= s_late;
 
-    /// <summary>Gets whether the delays last longer than a busy moment, so that others should avoid this node.</summary>
+    /// <summary>
+    /// Gets whether the lag has lasted longer than a brief load spike, so that other nodes should avoid this node.
+    /// </summary>
     public bool IsSlow => Spell >= s_sickness;
 
     /// <summary>Gets the longest silence of a peer that the delays can explain.</summary>
-    /// <remarks>It has an end, so that a node which is always late still finds its dead peers.</remarks>
+    /// <remarks>The allowance is finite, so that a node that always lags still detects dead peers.</remarks>
     public TimeSpan Allowance => TimeSpan.Min(Delay * DelaysPerExchange, (Spell + Delay) * SpellMargin);
 
-    /// <summary>Returns whether a peer's answer may only be waiting in this process, so that its silence is no
-    /// evidence. A delay that had ended when the silence began explains nothing.</summary>
+    /// <summary>
+    /// Returns whether a peer's reply may only be waiting in this process, so that the peer's silence proves nothing. A
+    /// lag that ended before the silence started does not explain it.
+    /// </summary>
     public bool Explains(TimeSpan silence) => silence < Allowance && silence < (silence - Calm) * SpellMargin;
 }

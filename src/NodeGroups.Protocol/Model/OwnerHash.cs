@@ -2,9 +2,13 @@ using System.Text;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Chooses the owner of a key: each member gets a weight from the key and its address, and the greatest
-/// wins.</summary>
-/// <remarks>It is a contract between versions: members with another hash would work on the same keys.</remarks>
+/// <summary>
+/// Chooses the member that owns a key, by rendezvous hashing. Each member gets a weight from the key and the member's
+/// address, and the highest weight wins.
+/// </summary>
+/// <remarks>
+/// The hash must never change between versions, or two members would both consider themselves the owner of a key.
+/// </remarks>
 internal static class OwnerHash
 {
     private const ulong Offset = 0xCBF29CE484222325UL;

@@ -6,7 +6,7 @@ namespace NodeGroups.Protocol;
 /// defined group that has not been reached yet.
 /// </param>
 /// <param name="Address">The address at which it listens.</param>
-/// <remarks>A node drops and counts messages with the id of another node.</remarks>
+/// <remarks>A node drops and counts messages that are addressed to the ID of another node.</remarks>
 public readonly record struct Peer(NodeId Id, NodeAddress Address)
 {
     /// <summary>Returns the short id and the address as text.</summary>

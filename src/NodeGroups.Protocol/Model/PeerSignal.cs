@@ -9,7 +9,7 @@ public enum PeerSignal
     /// <summary>A connection is open, and the peer has sent its id.</summary>
     Connected = 1,
 
-    /// <summary>The peer closed the connection in order.</summary>
+    /// <summary>The peer closed the connection gracefully.</summary>
     Closed = 2,
 
     /// <summary>The connection broke: reset, aborted, or closed in the middle of a frame. Frames may be lost.</summary>
@@ -21,19 +21,27 @@ public enum PeerSignal
     /// <summary>Connecting timed out, the connection timed out, or the address cannot be reached.</summary>
     TimedOut = 5,
 
-    /// <summary>Another node than the expected one listens at the address. The expected one is gone.</summary>
+    /// <summary>A different node listens at the address, so the expected node is gone.</summary>
     Replaced = 6,
 
-    /// <summary>The peer refused the handshake, as it has another cluster or version.</summary>
+    /// <summary>
+    /// The peer refused the handshake, because it belongs to another cluster or has an incompatible version.
+    /// </summary>
     Rejected = 7,
 
-    /// <summary>Its process has ended, as its parent reports. So it is dead without a suspicion.</summary>
+    /// <summary>
+    /// The peer's parent reports that the peer's process has exited. The peer is declared dead without a suspicion.
+    /// </summary>
     Ended = 8,
 
-    /// <summary>The connection leads to this node itself: the address is another name for its own.</summary>
+    /// <summary>
+    /// The connection leads to this node itself, because the address is an alias of this node's address.
+    /// </summary>
     Self = 9,
 
-    /// <summary>Its last connection was closed in order, as is usual after a time without frames. If the peer has left,
-    /// no more answers will come.</summary>
+    /// <summary>
+    /// The last connection to the peer was closed gracefully, which is normal after an idle period. If the peer has
+    /// left, no more replies will arrive.
+    /// </summary>
     Finished = 10,
 }

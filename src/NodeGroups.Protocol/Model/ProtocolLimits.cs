@@ -19,7 +19,7 @@ public static class ProtocolLimits
     /// <summary>The most lost members in one message.</summary>
     public const int LostMembersPerMessage = 64;
 
-    /// <summary>The most members, and the most seed nodes, in the sample of a cluster.</summary>
+    /// <summary>The maximum number of members, and of seed nodes, in a <see cref="ClusterSample"/>.</summary>
     internal const int EntriesPerSample = 32;
 
     /// <summary>The most groups of one node.</summary>

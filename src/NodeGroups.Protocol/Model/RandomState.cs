@@ -3,9 +3,11 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>xoshiro256++ as a value.</summary>
-/// <remarks>The kernels of the simulator use it without <see cref="DeterministicRandom"/>: an object keeps its state in
-/// memory at each draw, which makes them slower by half.</remarks>
+/// <summary>The random number generator xoshiro256++, as a struct.</summary>
+/// <remarks>
+/// The simulator's inner loops use this struct instead of <see cref="DeterministicRandom"/>. A class writes its state
+/// to memory on each draw, which makes those loops slower by half.
+/// </remarks>
 internal struct RandomState
 {
     private ulong _s0;

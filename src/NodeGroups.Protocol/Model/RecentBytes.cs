@@ -1,7 +1,7 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>A sum of bytes that fades with their age.</summary>
-/// <param name="memory">The age at which a byte counts for about a third.</param>
+/// <summary>A byte count that decays exponentially with time, to measure recent traffic.</summary>
+/// <param name="memory">The time constant: the age at which a byte counts as 1/e, or about a third.</param>
 internal struct RecentBytes(TimeSpan memory)
 {
     private TimeSpan _addedAt;

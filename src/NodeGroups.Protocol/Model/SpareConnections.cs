@@ -1,7 +1,10 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Decides which connections a node closes early. The transport and the simulator share this rule.</summary>
-/// <remarks>Probes keep the connections to neighbours in use, so the rule need not know them.</remarks>
+/// <summary>
+/// Decides which rarely used connections a node with many connections closes before the idle timeout. The transport and
+/// the simulator share this rule.
+/// </summary>
+/// <remarks>Probes keep the connections to neighbours in use, so the rule needs no exception for neighbours.</remarks>
 internal static class SpareConnections
 {
     /// <summary>The number of most recently used connections that stay until the transport's idle time-out.</summary>

@@ -3,7 +3,9 @@ using System.Globalization;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Converts text to a value, so that applications can have it in their configuration.</summary>
+/// <summary>
+/// The base class of type converters that parse a string, so that applications can bind the type from configuration.
+/// </summary>
 /// <typeparam name="T">The type of the value; its <see cref="object.ToString"/> writes the text.</typeparam>
 internal abstract class TextConverter<T> : TypeConverter
 {

@@ -2,16 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Several values for each key, in the order of their arrival.</summary>
+/// <summary>A multimap: stores a list of values for each key, in insertion order.</summary>
 internal sealed class ValuesByKey<TKey, TValue>
     where TKey : notnull
 {
     private readonly Dictionary<TKey, List<TValue>> _values = [];
 
-    /// <summary>Gets the values of a key.</summary>
     public IReadOnlyList<TValue> this[TKey key] => _values.TryGetValue(key, out List<TValue>? values) ? values : [];
 
-    /// <summary>Adds a value.</summary>
     public void Add(TKey key, TValue value)
     {
         ref List<TValue>? values = ref CollectionsMarshal.GetValueRefOrAddDefault(_values, key, out _);
