@@ -2,7 +2,9 @@ using System.ComponentModel;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>A <see cref="CallRequest"/> without its number. It needs no memory of its own.</summary>
+/// <summary>
+/// The content of a <see cref="CallRequest"/> without its call ID, as a struct that avoids an allocation.
+/// </summary>
 /// <param name="Group">The group through which the member is called; none for a call to one node.</param>
 /// <param name="Method">The method's name.</param>
 /// <param name="Timeout">How long the caller waits.</param>
@@ -16,7 +18,9 @@ public readonly record struct RequestContent(
     internal CallRequest ToMessage(ulong callId) => new(callId, Group, Method, Timeout, TraceParent, Payload);
 }
 
-/// <summary>A <see cref="CallReply"/> without its number. It needs no memory of its own.</summary>
+/// <summary>
+/// The content of a <see cref="CallReply"/> without its call ID, as a struct that avoids an allocation.
+/// </summary>
 /// <param name="Result">The outcome.</param>
 /// <param name="ErrorText">A description of the error; empty if the call succeeded.</param>
 /// <param name="Payload">The value's bytes; empty if the call failed.</param>

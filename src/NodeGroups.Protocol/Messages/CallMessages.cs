@@ -7,8 +7,8 @@ namespace NodeGroups.Protocol;
 /// duplicates.</param>
 /// <param name="Group">The group through which the member is called; none for a call to one node.</param>
 /// <param name="Method">The method's name.</param>
-/// <param name="Timeout">How long the caller still waits, counted from arrival. The receiver does not start the call
-/// later.</param>
+/// <param name="Timeout">The caller's remaining timeout, counted from arrival. The receiver does not start the call
+/// after it has expired.</param>
 /// <param name="TraceParent">The caller's W3C trace context, or empty. It starts with <c>01</c> if the caller is a
 /// handler.</param>
 /// <param name="Payload">The argument's bytes.</param>
@@ -20,7 +20,7 @@ public sealed record CallRequest(
     internal RequestContent ToContent() => new(Group, Method, Timeout, TraceParent, Payload);
 }
 
-/// <summary>Answers a <see cref="CallRequest"/>.</summary>
+/// <summary>The reply to a <see cref="CallRequest"/>.</summary>
 /// <param name="CallId">The request's number.</param>
 /// <param name="Result">The outcome.</param>
 /// <param name="ErrorText">A description of the error, at most <see cref="ProtocolLimits.ErrorTextBytes"/>; empty if

@@ -21,8 +21,8 @@ public sealed record GossipChunk(
 /// If true, the receiver sends chunks that it lacks as soon as it has them. If false, it sends those that it has, and a
 /// <see cref="GossipChunkDigest"/>.
 /// </param>
-/// <param name="Chunks">The indices, at most <see cref="ProtocolLimits.ChunksPerPull"/>. The index after that of the
-/// last chunk requests the digest alone.</param>
+/// <param name="Chunks">The indices, at most <see cref="ProtocolLimits.ChunksPerPull"/>. The index after the last chunk
+/// requests only the digest.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GossipChunkPull(
     GroupName Group, NodeId Origin, ulong Sequence, bool Waits, IReadOnlyList<int> Chunks)

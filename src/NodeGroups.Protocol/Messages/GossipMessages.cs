@@ -41,10 +41,14 @@ public sealed record RumorMessage(
     /// <summary>Gets the rumor's id.</summary>
     public RumorId Id => new(Group, Origin, Sequence);
 
-    /// <summary>Gets whether it is known to be older than the receiver's application. This does not travel.</summary>
+    /// <summary>
+    /// Gets whether the rumor is known to be older than the receiver's application. The flag is not transmitted.
+    /// </summary>
     internal bool IsHistory { get; init; }
 
-    /// <summary>Gets the trace context of its publication; null for none. It travels as a <see cref="RumorTrace"/>.</summary>
+    /// <summary>
+    /// Gets the trace context of the publication, or null. It is transmitted as a separate <see cref="RumorTrace"/>.
+    /// </summary>
     internal string? TraceParent { get; init; }
 
     /// <summary>Replaces the payload by a copy, so that the buffer in which it arrived can be released.</summary>
@@ -63,10 +67,11 @@ public sealed record GossipControl(
     GroupName Group, GossipMessageKind Kind, NodeId Origin, ulong Sequence, int Hops, ulong Value)
     : GossipEnvelope(Group);
 
-/// <summary>Lists the recent rumors of the sender, so that the receiver finds those that one of them lacks
-/// (anti-entropy).</summary>
+/// <summary>
+/// Lists the sender's recent rumors, so that the receiver can find the rumors that either node lacks (anti-entropy).
+/// </summary>
 /// <param name="Group">The group.</param>
-/// <param name="WantsReply">Whether the receiver should answer with its own digest if the two differ.</param>
+/// <param name="WantsReply">Whether the receiver should reply with its own digest if the two differ.</param>
 /// <param name="Entries">An entry for each origin with retained rumors.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GossipDigest(GroupName Group, bool WantsReply, IReadOnlyList<DigestEntry> Entries)
@@ -75,7 +80,7 @@ public sealed record GossipDigest(GroupName Group, bool WantsReply, IReadOnlyLis
 /// <summary>The rumors of one origin that a node has in one group.</summary>
 /// <param name="Origin">The origin.</param>
 /// <param name="Oldest">The lowest number of a retained rumor, which peers can request.</param>
-/// <param name="Floor">All rumors up to this number were received or are lost.</param>
+/// <param name="Floor">The floor (low watermark): all rumors up to this number were received or are lost.</param>
 /// <param name="Above">The received rumors above the floor: bit i of word w stands for number Floor + 1 + 64 w +
 /// i.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -88,7 +93,10 @@ public sealed record DigestEntry(NodeId Origin, ulong Oldest, ulong Floor, IRead
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GossipPull(GroupName Group, NodeId Origin, IReadOnlyList<ulong> Sequences) : GossipEnvelope(Group);
 
-/// <summary>States the ages of rumors that follow, so that no copy is kept longer than the others.</summary>
+/// <summary>
+/// States the ages of the rumors that follow, so that the receiver does not retain its copies longer than other members
+/// do.
+/// </summary>
 /// <param name="Group">The group.</param>
 /// <param name="Origin">The origin.</param>
 /// <param name="Ages">The ages, at most <see cref="ProtocolLimits.AgesPerMessage"/>.</param>

@@ -11,28 +11,29 @@ public abstract record MembershipMessage(IReadOnlyList<Member> Updates) : Protoc
     public override bool IsMembership => true;
 }
 
-/// <summary>Probes a member, which answers with <see cref="Ack"/>.</summary>
-/// <param name="Sequence">A number of the sender, which the answer repeats.</param>
+/// <summary>Probes a member, which replies with <see cref="Ack"/>.</summary>
+/// <param name="Sequence">A number that the sender chooses and the reply repeats.</param>
 /// <param name="Updates">Member records.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Ping(uint Sequence, IReadOnlyList<Member> Updates) : MembershipMessage(Updates);
 
-/// <summary>Answers a <see cref="Ping"/>, or reports that the target of a <see cref="PingRequest"/> has
-/// answered.</summary>
+/// <summary>
+/// The reply to a <see cref="Ping"/>, or the report that the target of a <see cref="PingRequest"/> has replied.
+/// </summary>
 /// <param name="Sequence">The number of the ping or ping request.</param>
 /// <param name="Updates">Member records.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Ack(uint Sequence, IReadOnlyList<Member> Updates) : MembershipMessage(Updates);
 
 /// <summary>Requests another member to probe a member and report the result.</summary>
-/// <param name="Sequence">A number of the sender, which the answer repeats.</param>
+/// <param name="Sequence">A number that the sender chooses and the reply repeats.</param>
 /// <param name="Target">The member to probe.</param>
 /// <param name="Updates">Member records.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PingRequest(uint Sequence, NodeId Target, IReadOnlyList<Member> Updates)
     : MembershipMessage(Updates);
 
-/// <summary>Reports that the target of a <see cref="PingRequest"/> did not answer.</summary>
+/// <summary>Reports that the target of a <see cref="PingRequest"/> did not reply.</summary>
 /// <param name="Sequence">The number of the ping request.</param>
 /// <param name="Refused">Whether the target's address refused or reset a connection.</param>
 /// <param name="Updates">Member records.</param>
@@ -45,24 +46,28 @@ public sealed record Nack(uint Sequence, bool Refused, IReadOnlyList<Member> Upd
 public sealed record MemberUpdates(IReadOnlyList<Member> Updates) : MembershipMessage(Updates);
 
 /// <summary>Carries all member records of the sender, or a part of them.</summary>
-/// <param name="IsRequest">Whether the receiver should answer with its own records.</param>
+/// <param name="IsRequest">Whether the receiver should reply with its own records.</param>
 /// <param name="IsLast">Whether this is the last part.</param>
 /// <param name="Updates">The records. The sender's own is in the first part.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Sync(bool IsRequest, bool IsLast, IReadOnlyList<Member> Updates) : MembershipMessage(Updates);
 
-/// <summary>Opens a regular comparison in a large cluster. A receiver with another hash answers with a
-/// <see cref="Sync"/>.</summary>
+/// <summary>
+/// Starts the periodic comparison of member lists in a large cluster by sending only a hash. A receiver whose hash
+/// differs replies with a <see cref="Sync"/>.
+/// </summary>
 /// <param name="Hash">The hash of the sender's present members.</param>
-/// <param name="Members">Their number.</param>
+/// <param name="Members">The number of those members.</param>
 internal sealed record TableHash(ulong Hash, int Members) : ProtocolMessage
 {
     /// <inheritdoc/>
     public override bool IsMembership => true;
 }
 
-/// <summary>Shows to which cluster the sender belongs. Precedes a ping to the address of a lost member, and follows
-/// <see cref="LostMembers"/>.</summary>
+/// <summary>
+/// Lists some members and seed nodes of the sender, so that the receiver can tell whether both belong to the same
+/// cluster. It is sent before a ping to the address of a lost member, and after <see cref="LostMembers"/>.
+/// </summary>
 /// <param name="Members">The sender, and some present and former members.</param>
 /// <param name="Seeds">The sender's address, and those of its first seed nodes.</param>
 internal sealed record ClusterSample(IReadOnlyList<NodeId> Members, IReadOnlyList<NodeAddress> Seeds) : ProtocolMessage
@@ -71,16 +76,21 @@ internal sealed record ClusterSample(IReadOnlyList<NodeId> Members, IReadOnlyLis
     public override bool IsMembership => true;
 }
 
-/// <summary>Answers a request to join that has to wait for its admission.</summary>
-/// <param name="IsReply">Whether it comes from the waiting node, which shows with it that it can wait.</param>
+/// <summary>
+/// Notifies a joining node that the seed node has queued its request to join. The joining node sends the message back
+/// to show that it supports waiting.
+/// </summary>
+/// <param name="IsReply">Whether the message is the joining node's reply.</param>
 internal sealed record JoinQueued(bool IsReply) : ProtocolMessage
 {
     /// <inheritdoc/>
     public override bool IsMembership => true;
 }
 
-/// <summary>Lists dead members that may be running, so that a joining node looks for them, too. Follows the answer to a
-/// <see cref="Sync"/>.</summary>
+/// <summary>
+/// Lists members that were declared dead but may be running, so that a joining node also tries to reach them. It
+/// follows the reply to a <see cref="Sync"/>.
+/// </summary>
 /// <param name="Members">Some of them, at most <see cref="ProtocolLimits.LostMembersPerMessage"/>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LostMembers(IReadOnlyList<LostMember> Members) : ProtocolMessage
@@ -89,8 +99,9 @@ public sealed record LostMembers(IReadOnlyList<LostMember> Members) : ProtocolMe
     public override bool IsMembership => true;
 }
 
-/// <summary>A member that was declared dead because it did not answer, and may be running behind a network
-/// partition.</summary>
+/// <summary>
+/// A member that was declared dead because it did not respond, and may be running behind a network partition.
+/// </summary>
 /// <param name="Address">The address at which it listened.</param>
 /// <param name="Age">The time since it was declared dead; sent as seconds.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

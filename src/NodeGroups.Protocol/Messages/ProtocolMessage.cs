@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>A message from one node's machine to another's.</summary>
+/// <summary>The base type of the messages that the protocol's state machines on two nodes exchange.</summary>
 /// <remarks>Messages are immutable: do not change the memory of a payload afterwards.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record ProtocolMessage

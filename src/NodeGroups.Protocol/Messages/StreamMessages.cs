@@ -6,8 +6,8 @@ namespace NodeGroups.Protocol;
 /// <summary>Carries consecutive small rumors of one origin that differ only in their payloads.</summary>
 /// <param name="First">The first rumor, without its payload.</param>
 /// <param name="Count">The number of rumors: 1 to <see cref="ProtocolLimits.RumorsPerRun"/>.</param>
-/// <param name="Payloads">For each rumor a length in two bytes, at most <see cref="ProtocolLimits.RunPayloadBytes"/>,
-/// and the payload. A machine keeps no part of this memory.</param>
+/// <param name="Payloads">For each rumor, a two-byte length of at most <see cref="ProtocolLimits.RunPayloadBytes"/>,
+/// followed by the payload. The state machine keeps no reference to this memory.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RumorRun(RumorMessage First, int Count, ReadOnlyMemory<byte> Payloads)
     : GossipEnvelope(First.Group)
@@ -39,7 +39,7 @@ public sealed record RumorRun(RumorMessage First, int Count, ReadOnlyMemory<byte
         return rumors;
     }
 
-    /// <summary>Returns what follows some payloads.</summary>
+    /// <summary>Returns the bytes that follow the first <paramref name="count"/> payloads.</summary>
     internal static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> payloads, int count)
     {
         for (int i = 0; i < count; i++)
@@ -50,7 +50,9 @@ public sealed record RumorRun(RumorMessage First, int Count, ReadOnlyMemory<byte
         return payloads;
     }
 
-    /// <summary>Splits the run after some rumors; the rest is null if there are no more.</summary>
+    /// <summary>
+    /// Splits the run after <paramref name="count"/> rumors. The second part is null if no rumors remain.
+    /// </summary>
     internal (RumorRun Start, RumorRun? After) Split(int count)
     {
         if (count == Count)
@@ -65,8 +67,10 @@ public sealed record RumorRun(RumorMessage First, int Count, ReadOnlyMemory<byte
     }
 }
 
-/// <summary>Requests a <see cref="Receipt"/> as soon as the receiver has a range of the sender's rumors. All numbers
-/// are 0 to find out whether the receiver knows runs and receipts.</summary>
+/// <summary>
+/// Requests a <see cref="Receipt"/> (an acknowledgement) as soon as the receiver has a range of the sender's rumors. A
+/// request in which all numbers are 0 tests whether the receiver supports runs and acknowledgements.
+/// </summary>
 /// <param name="Group">The group.</param>
 /// <param name="After">The number before the range.</param>
 /// <param name="Last">The last number of the range.</param>
@@ -74,8 +78,9 @@ public sealed record RumorRun(RumorMessage First, int Count, ReadOnlyMemory<byte
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ReceiptRequest(GroupName Group, ulong After, ulong Last, ulong Confirmed) : GossipEnvelope(Group);
 
-/// <summary>Answers a <see cref="ReceiptRequest"/>.</summary>
+/// <summary>The receipt (acknowledgement) that a member sends for a <see cref="ReceiptRequest"/>.</summary>
 /// <param name="Group">The group.</param>
-/// <param name="Last">The number up to which the sender lacks no requested rumor of the receiver.</param>
+/// <param name="Last">The sequence number up to which the member lacks none of the rumors that it was requested to
+/// acknowledge.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record Receipt(GroupName Group, ulong Last) : GossipEnvelope(Group);
