@@ -3,7 +3,9 @@ namespace NodeGroups.Protocol;
 /// <summary>Immutable limits and timing settings for gossip, which apply to every strategy.</summary>
 public sealed record GossipSettings
 {
-    /// <summary>The number of rumors of an origin that released nodes track at most, and others by default.</summary>
+    /// <summary>
+    /// The default number of rumors that a node tracks per origin, which is also the maximum in older releases.
+    /// </summary>
     internal const int UsualWindowSize = 16_384;
 
     private const int MostRetainedRumors = 16 * UsualWindowSize;
@@ -119,7 +121,7 @@ public sealed record GossipSettings
     /// to that limit.</value>
     public int WindowSize { get; init; } = 16_384;
 
-    /// <summary>Gets the size of the window that is in use.</summary>
+    /// <summary>Gets the effective number of rumors that the node tracks per origin.</summary>
     internal int TrackedRumors => RetainedRumorsLimit > UsualWindowSize ? (RetainedRumorsLimit + 63) & ~63 : WindowSize;
 
     /// <summary>Checks all values, including those of <see cref="Large"/>.</summary>
