@@ -2,22 +2,24 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The lanes that a saturated stream takes, in the order in which it tries them.</summary>
+/// <summary>The lanes that a saturated stream uses, in the order in which it tries them. A lane is one of two trees
+/// that carry the stream alternately.</summary>
 internal enum Lanes
 {
     Both,
     First,
     Second,
 
-    /// <summary>It takes its usual route.</summary>
+    /// <summary>The stream takes its usual route.</summary>
     None,
 }
 
-/// <summary>Leaves lanes that carry no more than the usual route did.</summary>
-/// <remarks>A slow forwarder delays the receipts of all members behind it, so these do not show which one it is. But it
-/// forwards in only one lane. And where processors are the limit, no lane helps.</remarks>
-/// <param name="usualRate">What the usual route has carried in a second.</param>
-/// <param name="published">How much has been published before the trial.</param>
+/// <summary>Measures whether the two trees (lanes) of a saturated stream carry more than its usual route did. If not,
+/// it tries each tree alone, and then returns to the usual route.</summary>
+/// <remarks>A slow forwarder delays the acknowledgements of all members behind it, so they do not identify the
+/// forwarder. But a member forwards in only one lane. If CPU time is the limit, no lane helps.</remarks>
+/// <param name="usualRate">The bytes per second that the usual route carried.</param>
+/// <param name="published">The bytes published before the measurement.</param>
 internal sealed class LaneTrial(double usualRate, double published)
 {
     private const double LeastGain = 1.25;
@@ -28,7 +30,7 @@ internal sealed class LaneTrial(double usualRate, double published)
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_retryInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>How much had been published at the last change. That still drains from the former route.</summary>
+    /// <summary>The bytes published up to the last change of lanes. They still drain from the former route.</summary>
     private double _changedAfter = published;
     private MonotonicTime _retryAt = MonotonicTime.Never;
     private (MonotonicTime At, double Confirmed)? _periodStart;
@@ -37,9 +39,10 @@ internal sealed class LaneTrial(double usualRate, double published)
 
     public Lanes Lanes { get; private set; }
 
-    /// <summary>Judges the lanes if a period is over, as half of the members have confirmed a step.</summary>
-    /// <param name="confirmed">How much even the slowest member has confirmed.</param>
-    /// <param name="total">How much has been published in all.</param>
+    /// <summary>Records that half of the members have acknowledged a step, and evaluates the lanes at the end of a
+    /// period.</summary>
+    /// <param name="confirmed">The bytes that even the slowest member has acknowledged.</param>
+    /// <param name="total">The total bytes published.</param>
     /// <param name="hasWaited">Whether the publisher has waited since the step before.</param>
     /// <param name="now">The time.</param>
     public void OnConfirmed(double confirmed, double total, bool hasWaited, MonotonicTime now)
@@ -57,7 +60,7 @@ internal sealed class LaneTrial(double usualRate, double published)
             return;
         }
 
-        // A publisher that seldom waits has all that it needs.
+        // A publisher that seldom waits has enough bandwidth.
         bool wantsMore = 2 * _stepsWithWait > _steps;
         bool isPoor = confirmed - before < LeastGain * usualRate * (now - start).TotalSeconds;
         _periodStart = (now, confirmed);

@@ -2,22 +2,28 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Finds the members of one group that a publisher passes over, by rule 5 of docs/internals/flow-control.md.</summary>
+/// <summary>Decides when a publisher stops waiting for the acknowledgements of an unresponsive member of a
+/// group.</summary>
+/// <remarks>A member that has unacknowledged rumors and sends nothing is <em>quiet</em>. After a timeout it is
+/// <em>silent</em>, and can lose rumors. A full link looks the same, so the timeout is short only with evidence against
+/// a full link. This is rule 5 of docs/internals/flow-control.md.</remarks>
 /// <param name="group">The group.</param>
-/// <param name="isOwing">Returns whether a member is awaited, and owes a receipt.</param>
+/// <param name="isOwing">Returns whether a member is awaited and has unacknowledged rumors.</param>
 internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
 {
-    /// <summary>What the largest frame of a stream needs at 1 Mbit/s.</summary>
+    /// <summary>The time that the largest frame of a stream takes at 1 Mbit/s.</summary>
     private static readonly TimeSpan s_frameTime = TimeSpan.FromSeconds(0.55);
 
-    /// <summary>The timeout of a member that is also missed in another way. It still covers a few frames at 1 Mbit/s.</summary>
+    /// <summary>The timeout for a member with another sign of failure. It still covers a few frames at 1
+    /// Mbit/s.</summary>
     private static readonly TimeSpan s_suspectTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>The shortest timeout on a full link, and with <see cref="AwaitsSilent"/>. It outlasts the usual
     /// stall after a link has narrowed, and a long garbage collection.</summary>
     private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>The timeout of a member whose rate is unknown: a frame for each of 18 connections that share 1 Mbit/s.</summary>
+    /// <summary>The timeout for a member whose rate is unknown: a frame for each of 18 connections that share 1
+    /// Mbit/s.</summary>
     private static readonly TimeSpan s_unknownRateTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Gets or sets a value indicating whether even a fast member may be quiet for seconds.</summary>
@@ -25,7 +31,7 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
 
     private GossipMembers Members => group.Peers.Members;
 
-    /// <summary>Returns for how long a member has owed a receipt and sent nothing.</summary>
+    /// <summary>Returns how long a member with unacknowledged rumors has sent nothing.</summary>
     public TimeSpan FindQuiet(int member, MemberWindow window, MonotonicTime now) =>
         now - MonotonicTime.Max(window.AdvancedAt, group.Node.Heard.FindLast(Members[member].Id));
 
@@ -44,7 +50,7 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
         return late;
     }
 
-    /// <summary>Takes members that are quiet together for a sign of a link that they share.</summary>
+    /// <summary>Marks members as congested if several are quiet at once, which indicates a shared link.</summary>
     public void MarkSharedStall(MonotonicTime now)
     {
         MemberWindow? first = null;
@@ -65,30 +71,32 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
         }
     }
 
-    /// <summary>Returns whether to pass over a member that owes a receipt.</summary>
+    /// <summary>Returns whether to stop waiting for a member that has unacknowledged rumors.</summary>
     public bool CheckSilence(int member, MemberWindow window, int late, MonotonicTime now)
     {
         ref StreamPeer peer = ref Members.StreamOf(member);
         TimeSpan standstill = now - window.AdvancedAt;
 
-        // Version 0.1.0 knows no receipts. It shows that by its reply to a query which has followed the request.
+        // Version 0.1.0 sends no acknowledgements. It reveals itself by replying to a query that was sent after the
+        // request.
         peer.MissesRequests |= !peer.CanConfirm && standstill >= s_suspectTimeout / 2
             && group.Node.Repairs.TestWay(Members[member], group.Peers.Group, now);
 
-        // Members that are late together may share a full link. Passing them over would put the rest of the stream into its queue.
+        // Members that are late together may share a full link. Skipping them would put the rest of the stream into its
+        // queue.
         TimeSpan quiet = FindQuiet(member, window, now);
         bool isQueued = late > 1 && group.Node.Membership.IsSilenceExplained(Members[member].Id, quiet);
         TimeSpan longestWait = isQueued ? QueuedStreams.Patience * MemberWindow.LongestWait : MemberWindow.LongestWait;
         bool hasTimedOut = (!isQueued && quiet >= FindTimeout(member, window, FindShortestTimeout(late), now))
             || standstill >= (peer.MissesRequests ? s_suspectTimeout : longestWait);
 
-        // A member withholds its receipts on purpose while too much waits for large payloads. One that is not even heard is
-        // not excused by those, or each new payload would renew the wait for a broken link.
+        // A member withholds acknowledgements on purpose while too much waits behind large payloads. This excuses only
+        // a member that still sends something. Otherwise each new payload would renew the wait for a broken link.
         NodeId id = Members[member].Id;
         return hasTimedOut && !(group.Node.Heard.Contains(id, s_unknownRateTimeout, now) && group.Node.Payloads.IsAwaiting(id, now));
     }
 
-    /// <summary>Returns for how long a fast member may be quiet. Members that are late together may share a link, on which
+    /// <summary>Returns how long a fast member may be quiet. Members that are late together may share a link, on which
     /// each needs longer for a frame.</summary>
     private TimeSpan FindShortestTimeout(int late)
     {
@@ -96,13 +104,14 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
         return AwaitsSilent ? TimeSpan.Max(timeout, s_stallTimeout) : timeout;
     }
 
-    /// <summary>Returns for how long a member may be quiet. Passing it over can cost it rumors, so that needs evidence
-    /// against a full link: a high rate, or that membership misses it, too.</summary>
+    /// <summary>Returns how long a member may be quiet. A short timeout needs evidence against a full link: the member
+    /// has shown a high rate, or membership also finds it unresponsive.</summary>
     private TimeSpan FindTimeout(int member, MemberWindow window, TimeSpan shortest, MonotonicTime now)
     {
         if (window is { IsFast: true, IsCongested: false } && !group.Node.IsLate())
         {
-            // A member's receipts wait behind its own stream and then come together, which looks like a high rate.
+            // A member's acknowledgements queue behind its own stream and then arrive together, which looks like a high
+            // rate.
             return shortest + window.RoundTrip;
         }
 

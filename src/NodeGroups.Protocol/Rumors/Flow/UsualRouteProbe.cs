@@ -2,25 +2,26 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Checks now and then whether a saturated stream that never waits could return to its usual route.</summary>
+/// <summary>Checks periodically whether a stream that <see cref="Saturation"/> has moved to two trees (lanes), and
+/// that never waits there, could return to its usual route.</summary>
 /// <remarks>
 /// The rate of the usual route is measured only while the stream takes that route. If two pauses of the members make
-/// the rate seem low, the stream would stay on its lanes for good. So it sends a short series of rumors on the usual
-/// route, as a step of its own (a packet train). At the measured rate, the series would build a queue. If its receipts
-/// show none, that rate is wrong.
-/// <para>A probe delays a stream that really needs its lanes, so the interval doubles after each probe (exponential
-/// backoff). Amounts are bytes.</para>
+/// the rate seem low, the stream would stay on its lanes forever. So it sends a short series of rumors on the usual
+/// route, as a step of its own (a packet train). At the measured rate, the series would build a queue. If the
+/// acknowledgements show no queue, the measured rate is wrong.
+/// <para>A probe delays a stream that really needs its lanes, so the interval doubles after each probe. Amounts are
+/// bytes.</para>
 /// </remarks>
 internal sealed class UsualRouteProbe(MonotonicTime start)
 {
     /// <summary>How long a probe occupies the usual route if the measured rate is right.</summary>
     private const double ProbeSeconds = 0.025;
 
-    /// <summary>The part of that time by which the receipts may exceed a round trip.</summary>
+    /// <summary>The part of that time by which the acknowledgements may exceed a round trip.</summary>
     private const double AllowedDelay = 0.125;
 
-    /// <summary>A stream stays saturated down to half of the measured rate. If a probe took longer than at that pace,
-    /// the stream has paused in between, and its queue may have drained.</summary>
+    /// <summary>A stream stays saturated down to half of the measured rate. If a probe was published more slowly, the
+    /// stream has paused, and its queue may have drained.</summary>
     private const double SlowestPace = 0.5;
 
     private static readonly TimeSpan s_firstInterval = TimeSpan.FromSeconds(5);
@@ -33,7 +34,8 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
     private MonotonicTime? _startedAt;
     private double _sent;
 
-    /// <summary>How much had been published at the end of the last probe that can show room.</summary>
+    /// <summary>The total bytes published at the end of the last probe; null if that probe was too slow to
+    /// count.</summary>
     private double? _end;
     private TimeSpan _allowedDelay;
 
@@ -49,8 +51,8 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
 
     /// <summary>Counts a rumor, and starts a probe if one is due.</summary>
     /// <param name="amount">The size of the rumor.</param>
-    /// <param name="total">How much has been published in all.</param>
-    /// <param name="usualRate">What the usual route has carried per second.</param>
+    /// <param name="total">The total bytes published.</param>
+    /// <param name="usualRate">The bytes per second that the usual route carried.</param>
     /// <param name="now">The time.</param>
     /// <returns>Whether the rumor ends a probe, and so has to end its step.</returns>
     public bool OnPublished(double amount, double total, double usualRate, MonotonicTime now)
@@ -75,11 +77,11 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
         return true;
     }
 
-    /// <summary>Returns whether a step is a probe that can show room.</summary>
-    /// <param name="end">How much had been published at the end of the step.</param>
+    /// <summary>Returns whether a step is a valid probe.</summary>
+    /// <param name="end">The total bytes published at the end of the step.</param>
     public bool IsProbe(double end) => end == _end;
 
-    /// <summary>Returns whether the receipts of that probe show that the usual route has room.</summary>
+    /// <summary>Returns whether the probe's acknowledgements show that the usual route has spare capacity.</summary>
     /// <param name="delay">The time beyond a round trip in which half of the members have acknowledged it.</param>
     public bool ShowsRoom(TimeSpan delay) => delay <= _allowedDelay;
 
