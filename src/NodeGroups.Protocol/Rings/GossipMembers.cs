@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The members of one view that can get gossip: those with a known id.</summary>
+/// <summary>An indexed table of the members of one group view that can receive gossip, with their rings, zones and
+/// per-member state. It omits members whose id is unknown.</summary>
 internal sealed class GossipMembers
 {
     private const int FoundPlaces = 256;
@@ -45,7 +46,6 @@ internal sealed class GossipMembers
         Rings = new RingTable(_members);
     }
 
-    /// <summary>Gets the number of members.</summary>
     public int Count => _members.Length;
 
     /// <summary>Gets the number of members without this node.</summary>
@@ -54,7 +54,6 @@ internal sealed class GossipMembers
     /// <summary>Gets the index of this node; negative if it is not a member.</summary>
     public int SelfIndex { get; }
 
-    /// <summary>Gets the rings.</summary>
     public RingTable Rings { get; }
 
     /// <summary>Gets the members by their zones; null unless this node is a member with a zone.</summary>
@@ -76,7 +75,6 @@ internal sealed class GossipMembers
     /// are several zones.</summary>
     public GossipMembers Sharing => Zones is { Far.Length: > 0 } zones ? zones.Home : this;
 
-    /// <summary>Gets a member.</summary>
     public ref readonly Peer this[int index] => ref _members[index];
 
     /// <summary>Gets the strategy's bits for a member.</summary>
@@ -84,22 +82,23 @@ internal sealed class GossipMembers
 
     public void ClearStates() => Array.Clear(_states);
 
-    /// <summary>Gets what is known of a member for fast streams.</summary>
+    /// <summary>Gets a member's flow control state.</summary>
     public ref StreamPeer StreamOf(int index) => ref (_streams ??= new StreamPeer[_members.Length])[index];
 
-    /// <summary>Gets the index of the member at the end of a way from this node, which must be a member.</summary>
+    /// <summary>Gets the index of the member that is a number of steps after this node on a ring. This node must be a
+    /// member.</summary>
     public int Reach((int Ring, int Step) way) =>
         Rings.MemberAt(way.Ring, (Rings.PositionOf(way.Ring, SelfIndex) + way.Step) % Count);
 
-    /// <summary>Returns whether this node, which must be a member, asks another one for receipts: all do, but in a very
-    /// large group only its neighbours.</summary>
+    /// <summary>Returns whether this node, which must be a member, requests acknowledgements from a member. In a very
+    /// large group, it requests them only from its neighbours.</summary>
     public bool GivesReceipts(int index) => index != SelfIndex && (!GroupSize.HasReceiptsOfNeighboursOnly(Count)
         || (_neighbours ??= Neighbours.Find(_members[SelfIndex].Id, _view.Members)).Contains(_members[index].Id));
 
     /// <summary>Returns whether a member is suspected to have failed.</summary>
     public bool IsSuspected(int index) => _view.Find(_members[index].Id)?.Status == MemberStatus.Suspect;
 
-    /// <summary>Returns whether all other members know runs.</summary>
+    /// <summary>Returns whether all other members are known to support runs and acknowledgements.</summary>
     public bool DoAllKnowStreams()
     {
         while (_knowingStreams < Count
@@ -165,7 +164,8 @@ internal sealed class GossipMembers
         return peers;
     }
 
-    /// <summary>Returns what was known of each member in a former table. Both are in the order of ids.</summary>
+    /// <summary>Copies per-member values from a former table to this table's indices. Both tables are sorted by
+    /// id.</summary>
     private T[] CarryOver<T>(Peer[] formerMembers, T[] known)
     {
         T[] carried = new T[Count];

@@ -13,12 +13,13 @@ internal static class Neighbours
 
     private const int Rings = 4;
 
-    /// <summary>Gets the way of one of several copies. The first eight lead to the neighbours, and any four in a row
-    /// use different rings. Further ones use the other rings, and then longer steps.</summary>
-    /// <param name="hash">Selects the way of the first copy.</param>
+    /// <summary>Gets the ring and distance of the member that receives one of several copies. The first eight copies go
+    /// to the neighbours, and any four in a row use different rings. Further copies use the other rings, and then
+    /// longer distances.</summary>
+    /// <param name="hash">Selects the receiver of the first copy.</param>
     /// <param name="copy">The number of the copy, from 0.</param>
     /// <param name="members">The number of members.</param>
-    /// <returns>The ring, and the number of places forward on it.</returns>
+    /// <returns>The ring, and the number of positions forward on it.</returns>
     public static (int Ring, int Step) WayOf(ulong hash, int copy, int members)
     {
         int way = ((int)(hash % Count) + copy) % Count;

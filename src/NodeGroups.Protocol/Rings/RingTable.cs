@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The rings of one view: pseudo-random orders of its members that depend only on their ids. Each is computed
-/// on first use.</summary>
+/// <summary>The rings of one group view. A ring is a pseudo-random order of the members that depends only on their ids,
+/// so that all nodes agree on it. Each ring is computed on first use.</summary>
 internal sealed class RingTable(Peer[] members)
 {
     /// <summary>The number of rings.</summary>

@@ -2,14 +2,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>How much this node had published in a group up to one of its rumors.</summary>
-/// <param name="Number">The rumor's number.</param>
-/// <param name="Bytes">The bytes that this takes on a link.</param>
-/// <param name="Share">The part of the retention that it takes.</param>
-/// <param name="At">When the stream was there.</param>
+/// <summary>A position in the stream of rumors that this node publishes in a group, with the running totals that flow
+/// control needs.</summary>
+/// <param name="Number">The sequence number of the rumor at this position.</param>
+/// <param name="Bytes">The total bytes charged up to this rumor.</param>
+/// <param name="Share">The total share of the retention charged up to this rumor.</param>
+/// <param name="At">When the stream reached this position.</param>
 internal readonly record struct StreamPlace(ulong Number, long Bytes, double Share, MonotonicTime At)
 {
-    /// <summary>Interpolates the place of a rumor between this one and a later one.</summary>
+    /// <summary>Interpolates the position of a rumor between this position and a later one.</summary>
     public StreamPlace Towards(StreamPlace later, ulong number)
     {
         double part = (double)(number - Number) / (later.Number - Number);

@@ -2,20 +2,18 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Computes from which member this node gets each stripe of a large payload. Each stripe has a tree with other
-/// inner members, and all members compute the same trees from the view and the rumor's id.</summary>
+/// <summary>Computes from which member this node fetches each stripe (a subset of the chunks) of a large payload. Each
+/// stripe has a tree with different forwarders, and all members compute the same trees from the view and the rumor's
+/// id.</summary>
 /// <remarks>
-/// <para>
-/// The members without the origin have an order that follows from a ring and the rumor's id. The inner members of
-/// stripe s are those at the places s, s + d, s + 2d...; the first of them is the root and gets the stripe from the
-/// origin. The other inner members, then the leaves, are divided among the inner members in equal runs. With d stripes
-/// an inner member has d or d + 1 children in one tree and none in the others, so no member uploads more than (d + 1) /
-/// d payloads; the origin uploads one. (SplitStream: Castro et al., SOSP 2003.)
-/// </para>
-/// <para>
-/// Up to <see cref="FlatLimit"/> members without the origin, each is the root of a stripe of its own with all others
-/// as children: two hops, and less than one payload uploaded by each (scatter and all-gather).
-/// </para>
+/// The members other than the origin are ordered by a ring and the rumor's id. With d stripes, the inner members of
+/// stripe s are at the positions s, s + d, s + 2d and so on. The first is the root, and gets the stripe from the
+/// origin. The other inner members, then the leaves, are divided evenly among the inner members. An inner member has d
+/// or d + 1 children in one tree and none in the others, so it uploads at most (d + 1) / d payloads. The origin uploads
+/// one. (SplitStream: Castro et al., SOSP 2003.)
+/// <para>With up to <see cref="FlatLimit"/> members besides the origin, each is the root of its own stripe, with
+/// all others as children. That takes two hops, and each uploads less than one payload (scatter and
+/// all-gather).</para>
 /// </remarks>
 internal static class StripePlan
 {
@@ -72,7 +70,7 @@ internal static class StripePlan
             members[members.Rings.MemberAt(ring, (first + ((place + turn) % count)) % members.Count)];
     }
 
-    /// <summary>Gets the place of the parent of a place in the tree of a stripe; −1 for the origin.</summary>
+    /// <summary>Gets the position of a member's parent in the tree of a stripe; −1 for the origin.</summary>
     internal static int ParentOf(int place, int stripe, int stripes, int count)
     {
         int inner = ((count - stripe - 1) / stripes) + 1;
@@ -87,8 +85,8 @@ internal static class StripePlan
         return stripe + (stripes * (int)((long)turn * inner / (count - 1)));
     }
 
-    /// <summary>Gets the place from which a place gets a stripe while others are absent. The first child of an absent
-    /// parent replaces it, and gets the stripe from the parent's own parent.</summary>
+    /// <summary>Gets the position of a member's parent while some members are absent. The first child of an absent
+    /// parent replaces it, and gets the stripe from the grandparent.</summary>
     internal static int ParentOf(int place, int stripe, int stripes, int count, Predicate<int> isAbsent)
     {
         int parent = ParentOf(place, stripe, stripes, count);

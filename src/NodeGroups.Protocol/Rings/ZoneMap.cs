@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The members of one view, sorted by their zones as a node with a zone sees them.</summary>
+/// <summary>Divides the members of a group view into those in this node's zone (site), those in each other zone, and
+/// those without a zone.</summary>
 internal sealed class ZoneMap
 {
     private ZoneMap(GossipMembers home, NodeId[][] far, NodeId[] unplaced)
@@ -16,19 +17,22 @@ internal sealed class ZoneMap
     /// <summary>Gets the members in this node's zone, itself included.</summary>
     public GossipMembers Home { get; }
 
-    /// <summary>Gets the others among these, in the order in which they follow this node on the first ring.</summary>
+    /// <summary>Gets the other members of this node's zone, in the order in which they follow this node on the first
+    /// ring.</summary>
     public NodeId[] Near { get; }
 
-    /// <summary>Gets the members of each other zone, in that order. So each node starts with another one.</summary>
+    /// <summary>Gets the members of each other zone, in the same ring order, so that the first member differs from node
+    /// to node.</summary>
     public NodeId[][] Far { get; }
 
-    /// <summary>Gets the members without a zone: those of 0.1.1752 or older, and those whose tags are under way.</summary>
+    /// <summary>Gets the members without a zone: those of 0.1.1752 or older, and those whose tags have not arrived
+    /// yet.</summary>
     public NodeId[] Unplaced { get; }
 
     /// <summary>Returns whether a member is known to be in another zone.</summary>
     public bool IsFar(NodeId member) => Home.IndexOf(member) < 0 && !Unplaced.Contains(member);
 
-    /// <summary>Sorts the members of a view; returns null unless this node is one, and has a zone.</summary>
+    /// <summary>Divides the members of a view; returns null unless this node is a member and has a zone.</summary>
     public static ZoneMap? Of(GossipMembers members, GroupView view)
     {
         if (members.SelfIndex < 0 || view.Find(members[members.SelfIndex].Id) is not { Zone: { } own } self)
