@@ -1,7 +1,8 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>What repair knew of consecutive rumors that have arrived.</summary>
+/// <summary>Describes consecutive rumors that have just arrived: whether repair had requested them, and how old they
+/// are.</summary>
 /// <param name="Count">The number of rumors.</param>
-/// <param name="IsRepair">Whether they answer a request.</param>
-/// <param name="Age">Their age if a peer has stated it; else zero, as they are young.</param>
+/// <param name="IsRepair">Whether they are the reply to a request.</param>
+/// <param name="Age">Their age if a peer has stated it; otherwise zero.</param>
 internal readonly record struct ArrivedRumors(int Count, bool IsRepair, TimeSpan Age);

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The delays of repair: multiples of the measured latency, but at least those of the settings.</summary>
+/// <summary>Computes the delays and timeouts of gossip repair as multiples of the measured network latency, with the
+/// settings as minimums.</summary>
 /// <remarks>Before the first measurement, the latency is <see cref="GossipSettings.InitialLatency"/>.</remarks>
 internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate latency, Func<OwnPace>? readPace = null)
 {
@@ -21,17 +22,18 @@ internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate late
     /// <summary>Gets the shortest time to wait for a rumor that a peer has.</summary>
     public TimeSpan Pull => TimeSpan.Max(settings.MinimumPullDelay, Bound / 8);
 
-    /// <summary>Gets the shortest time to wait for the answer to a pull: a little more than a round trip.</summary>
+    /// <summary>Gets the shortest timeout for the reply to a pull: a little more than a round trip.</summary>
     public TimeSpan Answer => TimeSpan.Max(settings.RepairInterval / 4, (2 * Mean) + (Bound / 4));
 
-    /// <summary>Gets for how long an answer may wait inside this process, if that is late. The limit leaves time for
-    /// several requests while members retain a rumor.</summary>
+    /// <summary>Gets how long a reply may be queued inside this process while the process lags. The limit leaves time
+    /// for several requests while members retain a rumor.</summary>
     public TimeSpan InProcess => TimeSpan.Min(readPace?.Invoke().Allowance ?? TimeSpan.Zero, settings.Retention / 8);
 
     /// <summary>Gets the longest time between rounds of repair while new rumors arrive.</summary>
     public TimeSpan RepairInterval => TimeSpan.Max(settings.RepairInterval, 4 * Bound);
 
-    /// <summary>Gets how long a rumor still spreads. Earlier digests would list rumors that are on their way.</summary>
+    /// <summary>Gets how much longer a rumor spreads. Earlier digests would list rumors that are still in
+    /// flight.</summary>
     /// <remarks>With four copies from each node, all members are reached within ½ log₂ n hops.</remarks>
     /// <param name="hops">The number of hops to this node.</param>
     /// <param name="members">The number of members.</param>

@@ -2,11 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Finds out whether a rumor has been missing for so many others that members may soon not retain it any
-/// more.</summary>
-/// <remarks>All members retain about as much. So this node measures by what it has stored itself since the rumor was
-/// first missed, in parts of what it retains at most. The rest is for rumors that are on their way, and for the
-/// repair.</remarks>
+/// <summary>Detects that a missing rumor is <em>late</em>: so many newer rumors have arrived that other members may
+/// soon evict it. Flow control then pauses the publishers.</summary>
+/// <remarks>All members retain about the same amount. So this node measures what it has stored itself since it first
+/// missed the rumor. The rumor is late at a quarter of the retention limits. The rest is left for rumors in flight, and
+/// for the repair.</remarks>
 internal sealed class LateRumors
 {
     private const int Limit = 32_768;
@@ -36,8 +36,8 @@ internal sealed class LateRumors
         }
     }
 
-    /// <summary>Returns whether one is late. If so, this stays true until the oldest has been missing for half as
-    /// many.</summary>
+    /// <summary>Returns whether any rumor is late. With hysteresis, the result stays true until the oldest missing
+    /// rumor is less than an eighth of the retention behind.</summary>
     /// <param name="missing">The rumors that are still missing.</param>
     /// <param name="isKeptByOrigin">Returns whether an origin keeps its rumors until this node has them.</param>
     public bool IsAny(MissingRumors missing, Predicate<NodeId> isKeptByOrigin)
@@ -57,7 +57,7 @@ internal sealed class LateRumors
         return _isAny;
     }
 
-    /// <summary>Forgets those that are late, as they do not arrive.</summary>
+    /// <summary>Forgets the late rumors, because they do not arrive.</summary>
     public void Abandon()
     {
         while (HasMissed(PromptShare))
@@ -68,7 +68,6 @@ internal sealed class LateRumors
         _isAny = false;
     }
 
-    /// <summary>Forgets all rumors.</summary>
     public void Clear()
     {
         _missing.Clear();

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>A rumor that peers have and this node lacks, or has just received.</summary>
+/// <summary>The repair state of one rumor that this node lacks or has only just received: which peers have it, and when
+/// it was requested.</summary>
 internal struct MissingRumor
 {
     private NodeId _first;
@@ -28,10 +29,11 @@ internal struct MissingRumor
     /// <summary>Its age, if a peer has stated it.</summary>
     public TimeSpan Age;
 
-    /// <summary>When to send the next request; after its arrival, when to forget it.</summary>
+    /// <summary>When to send the next request; after the rumor's arrival, when to remove this entry.</summary>
     public MonotonicTime Due;
 
-    /// <summary>The time of its valid entry in the queue. Earlier entries may be left there.</summary>
+    /// <summary>The ticks of the rumor's valid entry in the priority queue, which may also contain stale
+    /// entries.</summary>
     public long Queued;
 
     /// <summary>The number of requests.</summary>
@@ -40,10 +42,10 @@ internal struct MissingRumor
     /// <summary>Whether the strategy requests it, so that repair waits.</summary>
     public bool IsLeftToStrategy;
 
-    /// <summary>Whether it was published before this node took part.</summary>
+    /// <summary>Whether the rumor was published before this node joined.</summary>
     public bool IsHistory;
 
-    /// <summary>Whether it is history that a peer has offered, and that later rumors wait for.</summary>
+    /// <summary>Whether the rumor is history that a peer has offered, and that later rumors wait for.</summary>
     public bool BlocksLater;
 
     /// <summary>Whether the next request goes to the origin, without a wait.</summary>
@@ -52,13 +54,14 @@ internal struct MissingRumor
     /// <summary>Whether it has arrived.</summary>
     public bool HasArrived;
 
-    /// <summary>Whether the last request was answered.</summary>
+    /// <summary>Whether the last request got a reply.</summary>
     public bool WasAnswered;
 
-    /// <summary>Gets the number of peers to request it from: those said to have it, and the origin.</summary>
+    /// <summary>Gets the number of peers from which the rumor can be requested: its known holders and its
+    /// origin.</summary>
     public readonly int Sources => _holders + 1;
 
-    /// <summary>Returns whether a peer's copy answers the last request.</summary>
+    /// <summary>Returns whether a peer's copy is the reply to the last request.</summary>
     public readonly bool IsAnsweredBy(NodeId peer) => Requests > 0 && RequestedFrom == peer && !WasAnswered;
 
     /// <summary>Records a request.</summary>
@@ -90,11 +93,11 @@ internal struct MissingRumor
         _holders = _first.IsNone ? 0 : _second.IsNone ? 1 : _third.IsNone ? 2 : 3;
     }
 
-    /// <summary>Gets the peer for the next request: the last that was added, then those before, then the origin, in
-    /// turn. Who sent a later rumor may lack this one, too. Slow ones come last, although they tend to be the last
-    /// that mention it.</summary>
+    /// <summary>Gets the peer for the next request, round-robin: the holders from the newest to the oldest, then the
+    /// origin. A peer that sent a later rumor may lack this one, too. Slow peers come last, although they tend to be
+    /// the newest holders.</summary>
     /// <param name="origin">The origin.</param>
-    /// <param name="skipped">The number of turns to skip.</param>
+    /// <param name="skipped">The number of peers to skip.</param>
     /// <param name="isSlow">The test for a slow peer.</param>
     public readonly NodeId ChooseSource(NodeId origin, int skipped, Predicate<NodeId>? isSlow)
     {

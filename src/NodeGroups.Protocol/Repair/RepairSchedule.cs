@@ -2,31 +2,26 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Schedules the repair rounds of a group: soon after a new rumor, then at growing intervals.</summary>
+/// <summary>Schedules the repair rounds of a group, in which this node sends a digest to a peer: soon after a new
+/// rumor, then at growing intervals.</summary>
 /// <remarks>
-/// A new rumor postpones the next round, so that digests do not overtake payloads, but not beyond an interval after the
-/// last round; and rounds are at least a quarter of that interval apart while new rumors arrive. The first round starts
-/// a quarter of a latency, or more by the observed lags, after the rumor should have reached every member: its hops
-/// tell when, so that all nodes start together. Seven rounds follow at the same distance, one on each ring; each finds
-/// most of the members that were missed where many are dead. Then the distance grows eightfold each time: without
-/// faults a burst of rumors costs a node log8(idle interval / a quarter of a latency) + 8 digests, and then one in each
-/// idle interval.
-/// <para>
-/// Nodes with the same rumors contact each other along one cycle, so a node should receive a digest for each of these
-/// eight. While it lacks more than one, they are under way, or its peers are dead, uninformed or unreachable: its
-/// distance grows only by a quarter, until a twentieth of the idle interval is reached.
-/// </para>
-/// <para>
-/// The distance of a node that retains nothing, such as a new member of an inactive group, grows fourfold each time,
-/// and its rounds soon end: it gets new rumors as all members do.
-/// </para>
-/// <para>
-/// A broadcast depends on no forwarder, and TCP loses nothing while its connection lasts. So unless there has been a
-/// sign of loss, the schedule is <em>relaxed</em> after one: it waits a whole interval, and backs off at once. The
-/// wake-ups for eight rounds would cost several times as much as the rumor. Even one round for each would double the frames
-/// of frequent small rumors, of which the next shows that one is lost. So for those, two rounds are <em>stretched</em> to ten
-/// intervals.
-/// </para>
+/// A new rumor postpones the next round, so that digests do not overtake payloads, but in total by no more than a
+/// repair interval or the first delay. While rumors arrive, rounds are at least a quarter of that interval apart.
+/// <para>The first round starts a quarter of a latency (more if lags were observed) after the rumor should have reached
+/// every member. The hop count tells when, so all nodes start together. Seven more rounds follow at the same interval,
+/// one on each ring, and each finds most members that were missed because of dead forwarders. Then the interval grows
+/// eightfold each time. Without faults, a burst costs a node log8(idle interval / a quarter of a latency) + 8 digests,
+/// and then one per idle interval.</para>
+/// <para>Nodes with the same rumors contact each other along one cycle, so a node should receive eight digests, too. If
+/// more than one is missing, they are in flight, or peers are dead, uninformed or unreachable. The interval then grows
+/// by only a quarter, up to a twentieth of the idle interval.</para>
+/// <para>If the node retains nothing, the interval grows fourfold, and the rounds soon end. New rumors reach it
+/// anyway.</para>
+/// <para>A broadcast needs no forwarder, and TCP loses nothing while its connection lasts. Eight rounds would cost
+/// several times as much as the rumor. So without a sign of loss, the schedule after a broadcast is <em>relaxed</em>:
+/// it waits a whole interval, and backs off at once. For frequent small rumors, even one round each would double the
+/// frames, and the next rumor reveals a loss anyway. Their first two rounds are therefore <em>stretched</em> to ten
+/// intervals.</para>
 /// </remarks>
 internal sealed class RepairSchedule(
     GossipSettings settings, GossipDelays delays, MissingRumors missing, DeterministicRandom random)
@@ -38,10 +33,10 @@ internal sealed class RepairSchedule(
     private const int Stretch = 10;
     private static readonly TimeSpan s_lossMemory = TimeSpan.FromSeconds(3);
 
-    /// <summary>An application that has set the first delay always gets it.</summary>
+    /// <summary>The schedule is never relaxed if the application has set the first delay.</summary>
     private readonly bool _mayRelax = settings.FirstRepairDelay == GossipSettings.UsualFirstRepairDelay;
 
-    /// <summary>So does one that has set the interval.</summary>
+    /// <summary>The schedule is never stretched if the application has set the interval.</summary>
     private readonly bool _mayStretch = settings.RepairInterval == GossipSettings.UsualRepairInterval;
     private MonotonicTime _quickUntil = MonotonicTime.Zero;
     private MonotonicTime _pausedUntil = MonotonicTime.Zero;
@@ -64,6 +59,7 @@ internal sealed class RepairSchedule(
     /// <summary>Gets the number of rounds since the last new rumor.</summary>
     public ulong Round { get; private set; }
 
+    /// <summary>How soon repair rounds follow a rumor. The remarks of the class explain each value.</summary>
     private enum Pace
     {
         Quick,
@@ -71,6 +67,7 @@ internal sealed class RepairSchedule(
         Stretched,
     }
 
+    /// <summary>Determines how fast the interval between repair rounds grows.</summary>
     private enum Phase
     {
         First,
@@ -88,8 +85,8 @@ internal sealed class RepairSchedule(
         _ => TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrival, delays.RepairInterval)),
     };
 
-    /// <summary>Schedules a round because this node differs from a peer, or has a first peer. It postpones
-    /// none.</summary>
+    /// <summary>Schedules a round because this node differs from a peer, or has its first peer. An earlier round stays
+    /// scheduled.</summary>
     public void OnDifference(MonotonicTime now)
     {
         MonotonicTime planned = Next;
@@ -98,18 +95,18 @@ internal sealed class RepairSchedule(
         Next = MonotonicTime.Min(planned, Next);
     }
 
-    /// <summary>Starts to count rounds anew after a new rumor, so that nodes with the same rumors choose the same
+    /// <summary>Restarts the count of rounds after a new rumor, so that nodes with the same rumors choose matching
     /// partners.</summary>
     /// <param name="hops">The number of hops to this node.</param>
     /// <param name="members">The number of members.</param>
     /// <param name="now">The time.</param>
-    /// <param name="isOld">Whether the others have had it for long, and so send no digests for it.</param>
+    /// <param name="isOld">Whether the other members received it long ago, and so send no digests for it.</param>
     /// <param name="path">How it spreads.</param>
     public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false, RumorPath path = RumorPath.Uncertain)
     {
         if (path == RumorPath.Uncertain)
         {
-            // A broadcast that follows must not end the rounds of this one.
+            // A broadcast that follows must not end the quick rounds of this rumor.
             _quickUntil = MonotonicTime.Max(_quickUntil, now + delays.RepairInterval);
         }
 
@@ -127,8 +124,8 @@ internal sealed class RepairSchedule(
     /// <summary>Returns to quick rounds for a while, also for a broadcast that has just passed.</summary>
     public void OnSignOfLoss(MonotonicTime now) => Quicken(now + s_lossMemory, now);
 
-    /// <summary>Starts one series of quick rounds, as a publisher may not have reached a suspected member. Further ones
-    /// would not help one that has stopped, and one that runs shows its loss by a request.</summary>
+    /// <summary>Starts one series of quick rounds, because a publisher may not have reached a suspected member. More
+    /// would not help: a stopped member cannot reply, and a running member reveals its loss by a request.</summary>
     public void OnSuspicion(MonotonicTime now) => Quicken(now + delays.RepairInterval, now);
 
     /// <summary>Records a digest from a peer that starts an exchange.</summary>
@@ -172,11 +169,12 @@ internal sealed class RepairSchedule(
         _delay = isEager ? _delay : idle;
         Next = isEager || isRetaining ? now + Jitter(_delay) : MonotonicTime.Never;
 
-        // The quick rounds are for the end of a stream. In each of its short pauses, they would cost more than it does.
+        // The quick rounds are meant for the end of a stream. In each short pause, they would cost more than the stream
+        // itself.
         Next = MonotonicTime.Max(Next, _streamEnd);
 
-        // A comparison takes time for each missing rumor, and a node that already awaits thousands learns little from it.
-        // Among overloaded nodes, quick rounds would take the processor from the copies that are on their way.
+        // A comparison takes time for each missing rumor, and a node that already awaits thousands learns little from
+        // it. On overloaded nodes, quick rounds would take CPU time from the copies in flight.
         _pausedUntil = now + QueueTime.Of(missing.Count);
     }
 
@@ -195,7 +193,7 @@ internal sealed class RepairSchedule(
         : FirstRounds > _digestsReceived + 1 && _delay < settings.IdleRepairInterval / QuickShare ? Phase.Quick
         : Phase.BackingOff;
 
-    /// <summary>Gets the factor by which the next round comes later than the last.</summary>
+    /// <summary>Gets the factor by which the interval grows after a round.</summary>
     private static double FactorOf(Phase phase) => phase switch
     {
         Phase.First => 1,

@@ -2,14 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Limits the rumors that this node has requested and not yet received, in all groups together.</summary>
+/// <summary>Limits how many missing rumors this node has requested and not yet received, in all groups together, so
+/// that repair does not overload a link.</summary>
 /// <remarks>
-/// A time-out cannot tell a lost answer from one that stands in a queue. Behind a shared link, each repeated request then
-/// adds a copy on a further connection, until probes fail and members are declared dead. So a holder gets one batch of
-/// requests at a time, as large as its last one shows to arrive soon. And while two holders owe answers, a third gets
-/// requests only if the way to it has just been free. So does even the first in another zone, for a few seconds.
-/// <para>A <em>query</em> settles both. It passes the same queues, so its reply shows that no answer is still under way,
-/// and how long the way is. It requests a chunk of a payload that does not exist, to which every release replies.</para>
+/// A timeout cannot tell a lost reply from a queued one. Behind a shared link, each repeated request then adds a copy
+/// on another connection, until probes fail and members are declared dead. So a holder (a peer that has the rumor) gets
+/// one batch of requests at a time, sized by how fast its previous batch arrived. While two holders have replies
+/// outstanding, a third gets requests only if the route to it was just found free of queues. For a few seconds, this
+/// also applies to the first holder if it is in another zone.
+/// <para>A <em>query</em> passes through the same queues, so its reply shows both that no rumor is still in flight and
+/// how long the route takes. It requests a chunk of a nonexistent payload, to which every release replies.</para>
 /// </remarks>
 /// <param name="isEnabled">False for simulated nodes without runs, which have no links to fill.</param>
 /// <param name="delays">The node's delays.</param>
@@ -17,22 +19,24 @@ namespace NodeGroups.Gossip;
 /// <param name="send">Sends a query with a number.</param>
 internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembership membership, Action<Peer, GroupName, ulong> send)
 {
-    /// <summary>One of them may be frozen, or its answer lost.</summary>
+    /// <summary>The number of holders that get requests without a test of the route. One of them may be frozen, or its
+    /// reply lost.</summary>
     private const int UntestedHolders = 2;
     private const int Growth = 8;
     private const int LargestBatch = 4096;
 
-    /// <summary>Far above the number of any payload.</summary>
+    /// <summary>The start of the query numbers, far above the sequence number of any payload.</summary>
     private const ulong FirstQuery = 1UL << 62;
 
-    /// <summary>The time that a batch may spend in queues: a fraction of what a probe has for its answer.</summary>
+    /// <summary>The time that a batch may spend in queues: a fraction of the timeout of a probe.</summary>
     private static readonly TimeSpan s_queueTime = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long a way counts as free. That outlasts the longest wait of a refused request, half a second, and a late
-    /// timer. Otherwise each try would find the last test expired, and only start another.</summary>
+    /// <summary>How long a tested route counts as free. This outlasts the retry delay of a refused request, half a
+    /// second, and a late timer. Otherwise each retry would find the last test expired, and only start
+    /// another.</summary>
     private static readonly TimeSpan s_freeTime = TimeSpan.FromMilliseconds(600);
 
-    /// <summary>After this time without a request or an answer, nothing is known any more of a holder that owes none.</summary>
+    /// <summary>How long a holder without outstanding replies is remembered after its last request or reply.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(15);
 
     private readonly Dictionary<NodeId, Holder> _holders = [];
@@ -41,11 +45,11 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     private MonotonicTime _requestedAt;
     private MonotonicTime _nextReview;
 
-    /// <summary>Gets the longest wait for a free way to another zone, and between queries. Other traffic may keep a link busy
-    /// for ever.</summary>
+    /// <summary>Gets the longest wait for a free route to another zone, and between queries. Other traffic may keep a
+    /// link busy forever.</summary>
     private static TimeSpan LongestPause => s_memory / 4;
 
-    /// <summary>Gets the time of an answer that has not stood in a queue.</summary>
+    /// <summary>Gets the time that a reply takes without queueing.</summary>
     private TimeSpan FreeAnswer => delays.Answer + delays.InProcess;
 
     private TimeSpan RoundTrip => TimeSpan.Max(delays.Pull, delays.Mean + delays.Bound) + delays.InProcess;
@@ -53,10 +57,10 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// <summary>Returns whether a number is that of a query, and not of a payload.</summary>
     public static bool IsQuery(ulong number) => number > FirstQuery;
 
-    /// <summary>Counts the request for a rumor, unless it has to wait.</summary>
+    /// <summary>Counts a request for a rumor; returns false if the request has to wait.</summary>
     /// <param name="to">The holder.</param>
     /// <param name="group">The group.</param>
-    /// <param name="smallestBatch">How many of the group's rumors any link carries soon.</param>
+    /// <param name="smallestBatch">The number of rumors that a batch may always have.</param>
     /// <param name="isInOtherZone">Whether the holder is in another zone.</param>
     /// <param name="now">The time.</param>
     public bool TryRequest(in Peer to, GroupName group, int smallestBatch, bool isInOtherZone, MonotonicTime now)
@@ -68,7 +72,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
 
         Holder holder = Find(to, group, now);
 
-        // Across a full link, what is missing mostly stands in its queue. Turns alone would still add a copy of each.
+        // Across a full link, most missing rumors are merely queued. Staggering the requests alone would still add a
+        // copy of each.
         bool needsTest = _owing >= UntestedHolders || (isInOtherZone && now - holder.ActiveAt < LongestPause);
         if (holder.Requested == 0 && needsTest && !TestWay(holder, now))
         {
@@ -91,17 +96,20 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         return true;
     }
 
-    /// <summary>Returns whether the way to a peer has just been free, and otherwise starts to find that out.</summary>
+    /// <summary>Returns whether the route to a peer was just found free of queues, and otherwise starts a
+    /// test.</summary>
     public bool TestWay(in Peer peer, GroupName group, MonotonicTime now) =>
         !isEnabled || TestWay(Find(peer, group, now), now);
 
-    /// <summary>Returns whether a holder that has refused a request may soon have room: its answer or reply is not
-    /// overdue.</summary>
+    /// <summary>Returns whether a holder for which a request was refused may soon have capacity, because its reply is
+    /// not overdue.</summary>
     public bool IsAtWork(NodeId id, MonotonicTime now) => _holders.TryGetValue(id, out Holder? holder)
         && now - (holder.Requested > 0 ? holder.ActiveAt : holder.Query?.SentAt) < FreeAnswer;
 
-    /// <summary>Returns when to try again after a refusal. A long wait shows a slow link.</summary>
-    /// <param name="missingSince">When the rumor was first mentioned. A time without requests before that is no wait.</param>
+    /// <summary>Returns when to retry a refused request. The delay grows with the time already waited, which indicates
+    /// a slow link.</summary>
+    /// <param name="missingSince">When the rumor was first mentioned. Earlier idle time does not count as
+    /// waiting.</param>
     /// <param name="now">The time.</param>
     public MonotonicTime FindRetry(MonotonicTime missingSince, MonotonicTime now) =>
         now + TimeSpan.Min(TimeSpan.Max((now - MonotonicTime.Max(_requestedAt, missingSince)) / 2, RoundTrip), s_queueTime);
@@ -125,7 +133,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// <summary>Records a chunk of any group.</summary>
     public void OnChunk(NodeId from, MonotonicTime now) => _holders.GetValueOrDefault(from)?.ChunkAt = now;
 
-    /// <summary>Returns when the last chunk of any group has arrived from a peer; null unless its way is being tested.</summary>
+    /// <summary>Returns when the last chunk of any group arrived from a peer; null unless the peer is tracked
+    /// here.</summary>
     public MonotonicTime? FindLastChunk(NodeId peer) => _holders.GetValueOrDefault(peer)?.ChunkAt;
 
     /// <summary>Records the reply to a query.</summary>
@@ -137,7 +146,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         }
     }
 
-    /// <summary>Forgets the answers that holders owe in a group that they no longer share with this node. No query could settle those.</summary>
+    /// <summary>Forgets the outstanding replies of holders that do not share the group with this node any more. No
+    /// query could resolve them.</summary>
     /// <param name="group">The group.</param>
     /// <param name="view">Its members; null if this node has left it.</param>
     public void OnViewChanged(GroupName group, GroupView? view)
@@ -151,7 +161,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         }
     }
 
-    /// <summary>Queries the holders whose answers are overdue, and forgets those that are idle.</summary>
+    /// <summary>Queries the holders whose replies are overdue, and forgets idle holders.</summary>
     public void Review(MonotonicTime now)
     {
         if (_holders.Count == 0 || now < _nextReview)
@@ -164,7 +174,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         {
             MonotonicTime heardAt = MonotonicTime.Max(holder.ActiveAt, holder.ChunkAt ?? holder.ActiveAt);
 
-            // An answer can take much longer on a link that dozens of them share, and each further request lengthens that.
+            // A reply can take much longer on a link that dozens of replies share, and each further request adds to the
+            // delay.
             TimeSpan memory = holder.Requested > 0 ? QueuedStreams.Patience * s_memory : s_memory;
             if (now - heardAt >= memory)
             {
@@ -206,7 +217,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     }
 
     /// <param name="holder">The holder.</param>
-    /// <param name="delay">How long the last answer or the reply has taken.</param>
+    /// <param name="delay">How long the last rumor, or the reply to a query, took.</param>
     /// <param name="now">The time.</param>
     private void EndBatch(Holder holder, TimeSpan delay, MonotonicTime now)
     {
@@ -218,7 +229,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
             holder.Limit = room < 1 ? fitting : Math.Max(holder.Limit, fitting);
         }
 
-        // A batch may itself have filled the way for as long as it is meant to.
+        // The batch's own queue does not count against the route.
         TimeSpan ownQueue = holder.Answered > 0 ? 2 * s_queueTime : TimeSpan.Zero;
         bool isFree = delay <= FreeAnswer + membership.FindDistance(holder.Peer.Id) + ownQueue;
         holder.FreeUntil = isFree ? now + delay + s_freeTime : now;
@@ -229,8 +240,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         holder.Query = null;
     }
 
-    /// <summary>Sends a query, and repeats it at doubled distances, since it may be lost. Queries must not fill a link
-    /// themselves, so they follow each other more slowly than replies have come.</summary>
+    /// <summary>Sends a query, and repeats it with exponential backoff, because it may be lost. Queries must not fill a
+    /// link themselves, so they are sent more slowly than replies have arrived.</summary>
     private void Query(Holder holder, MonotonicTime now)
     {
         TimeSpan pause = TimeSpan.Max(RoundTrip, holder.Pause);
@@ -249,6 +260,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// <summary>A query and its repetitions, by their numbers, and when the first was sent.</summary>
     private readonly record struct OpenQuery(ulong First, ulong Last, MonotonicTime SentAt);
 
+    /// <summary>The current batch of repair requests to one peer, and the state of the route to it.</summary>
     private sealed class Holder(Peer peer)
     {
         public Peer Peer => peer;
@@ -256,27 +268,27 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         /// <summary>Gets or sets a group that it shares with this node.</summary>
         public GroupName Group { get; set; }
 
-        /// <summary>Gets or sets the most rumors of a batch, as far as its earlier ones have shown that.</summary>
+        /// <summary>Gets or sets the largest batch size, as learned from earlier batches.</summary>
         public int Limit { get; set; }
 
-        /// <summary>Gets or sets the rumors of the present batch; 0 if it owes none.</summary>
+        /// <summary>Gets or sets the number of rumors in the current batch; 0 if none is outstanding.</summary>
         public int Requested { get; set; }
 
         public int Answered { get; set; }
 
         public MonotonicTime RequestedAt { get; set; }
 
-        /// <summary>Gets or sets the time of the last request or answer.</summary>
+        /// <summary>Gets or sets the time of the last request, or of the last rumor received.</summary>
         public MonotonicTime ActiveAt { get; set; }
 
-        /// <summary>Gets or sets until when the way to it counts as free.</summary>
+        /// <summary>Gets or sets until when the route to the holder counts as free.</summary>
         public MonotonicTime FreeUntil { get; set; }
 
         public OpenQuery? Query { get; set; }
 
         public MonotonicTime? QueriedAt { get; set; }
 
-        /// <summary>Gets or sets the shortest time between queries; zero unless its last answer or reply was late.</summary>
+        /// <summary>Gets or sets the shortest time between queries; zero unless the last reply was late.</summary>
         public TimeSpan Pause { get; set; }
 
         /// <summary>Gets or sets when its last chunk of any group arrived.</summary>

@@ -2,16 +2,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>How long a node waits for a missing rumor: to arrive by itself, and as the answer to a request.</summary>
+/// <summary>Learns how long repair waits for a missing rumor to arrive by itself, and how long it waits for the reply
+/// to a request.</summary>
 /// <remarks>
-/// Both are learned from the longest recent lags. A lag includes the waits of the nodes on the way, if these had to
-/// request the rumor, too. So nodes would raise each other's waits to seconds after a single slow moment. Therefore a
-/// node waits at most twice as long for an arrival as an answer takes. It waits longer while most requests prove
-/// needless: then the members are overloaded, and the answers would add to their load.
-/// <para>
-/// Normally few rumors are mentioned before they arrive, so lags are rare, and a single long one would count for hours.
-/// So every ten seconds they are reduced to the time that an answer needs at present.
-/// </para>
+/// Both waits follow the longest recent lags. But a lag includes the waits of forwarders that had to request the rumor,
+/// too, so after one slow moment nodes would raise each other's waits to seconds. Therefore a node waits for an arrival
+/// at most twice as long as a reply takes. It waits longer while most requests prove needless, because the members are
+/// then overloaded, and replies would add to their load.
+/// <para>Lags are normally rare, so one long lag would count for hours. Every ten seconds, the remembered lags are
+/// therefore capped at the current time of a reply.</para>
 /// </remarks>
 internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
 {
@@ -29,11 +28,12 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
     /// <summary>Gets the wait before the first request.</summary>
     public TimeSpan Arrival => TimeSpan.Max(delays.Pull, TimeSpan.Min(Limit, LearnedArrival));
 
-    /// <summary>Gets the part of it that was learned; zero if no rumor has arrived by itself lately.</summary>
+    /// <summary>Gets the learned part of <see cref="Arrival"/>; zero if no missing rumor has recently arrived by
+    /// itself.</summary>
     public TimeSpan LearnedArrival =>
         TimeSpan.Min(_arrival.AtLeast(default), 2 * _patience * TimeSpan.Max(delays.Answer, _answer.Longest));
 
-    /// <summary>Gets the wait for an answer.</summary>
+    /// <summary>Gets the timeout for a reply.</summary>
     public TimeSpan Answer => TimeSpan.Max(delays.Answer, TimeSpan.Min(Limit, _answer.AtLeast(delays.Answer)));
 
     /// <summary>Records that a rumor arrived by itself.</summary>
@@ -45,7 +45,7 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
         _patience = wasRequested ? Math.Min(1.25 * _patience, LongestPatience) : _patience;
     }
 
-    /// <summary>Records an answer.</summary>
+    /// <summary>Records a reply.</summary>
     /// <param name="lag">The time since the request.</param>
     /// <param name="isFirst">Whether the rumor had not arrived by itself before.</param>
     public void OnAnswer(TimeSpan lag, bool isFirst)
@@ -58,7 +58,7 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
         }
     }
 
-    /// <summary>Forgets that lags were longer than an answer takes, if it is time.</summary>
+    /// <summary>Caps the remembered lags at the time of a reply, at most every ten seconds.</summary>
     public void LimitLags(MonotonicTime now)
     {
         if (now >= _nextLimit)

@@ -1,7 +1,7 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Releases the memory of tables that have grown, such as on a joining node, which fetches all messages of the
-/// last minute. Otherwise they would keep 3 MB in each group.</summary>
+/// <summary>Trims repair's table of missing rumors once it is empty. The table grows on a joining node, which fetches
+/// all messages of the last minute, and would otherwise keep 3 MB in each group.</summary>
 internal static class SpareMemory
 {
     private const int UsualCapacity = 1024;

@@ -1,7 +1,7 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Lets the members of a zone request a rumor from another zone one after the other. What is late at the link is
-/// missing for all of them, and one copy is enough.</summary>
+/// <summary>Staggers the requests that the members of one zone send to another zone for a missing rumor. If the link
+/// between the zones delays a rumor, all of them miss it, but one copy is enough.</summary>
 internal static class ZoneTurns
 {
     /// <summary>Half of 1 Mbit/s, as a copy shares the link with the stream.</summary>
@@ -10,8 +10,9 @@ internal static class ZoneTurns
     private static readonly TimeSpan s_shortestTurn = TimeSpan.FromMilliseconds(125);
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(16);
 
-    /// <summary>Returns for how long a rumor has to be missing. The waits double, because each copy delays the others.</summary>
-    /// <param name="place">This node's place among the members of its zone, from 0.</param>
+    /// <summary>Returns how long a rumor must be missing before this node requests it. The wait doubles with each
+    /// position, because each copy delays the others.</summary>
+    /// <param name="place">This node's position among the members of its zone, from 0.</param>
     /// <param name="usualBytes">The size that the rumor is likely to have.</param>
     public static TimeSpan FindWait(int place, long usualBytes)
     {

@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Warns when a broken link may cost rumors that no member can report: while none answers, and when one has
-/// left without having reached this node. The view shows neither, as nobody is declared dead.</summary>
+/// <summary>Warns when a network partition may have cost rumors whose loss no member can report: while no member of the
+/// group replies, and when a member has left while it was unreachable.</summary>
+/// <remarks>The view shows neither case, because no member is declared dead.</remarks>
 internal sealed class CutWarnings(GroupScope group)
 {
     /// <summary>With fewer unanswered queries, this node may itself have been paused, or not have queried.</summary>
@@ -27,8 +28,8 @@ internal sealed class CutWarnings(GroupScope group)
 
         _hasOthersSince = group.Peers.HasOthers ? _hasOthersSince ?? now : null;
 
-        // In "all", a member that passes a departure on has the rumors, too. In a large group, few hear of one
-        // first-hand. And a member that leaves while this node starts may never have known it.
+        // In the group "all", a member that forwards a departure has the rumors, too. In a large group, few members are
+        // notified directly. And a member that leaves while this node starts may never have known this node.
         if (change.Left.Count > 0 && group.Peers.IsMember && !group.Peers.Group.IsReserved
             && !GroupSize.TalksToNeighbours(change.Current.Members.Count + 1)
             && now - _joinedAt >= group.Node.Settings.Membership.ProbeInterval)
@@ -39,9 +40,9 @@ internal sealed class CutWarnings(GroupScope group)
         }
     }
 
-    /// <summary>Warns once in each retention time while no member answers, and once more at the end.</summary>
+    /// <summary>Warns once per retention time while no member replies, and once more when replies resume.</summary>
     /// <param name="misses">The most queries in a row that a witness has missed.</param>
-    /// <param name="answeredAt">When a member last answered.</param>
+    /// <param name="answeredAt">When a member last replied.</param>
     /// <param name="now">The time.</param>
     public void CheckSilence(int misses, MonotonicTime answeredAt, MonotonicTime now)
     {
@@ -70,7 +71,8 @@ internal sealed class CutWarnings(GroupScope group)
             bool isReached = links.HasReceivedSince(member, at);
             if (!isReached && (!isQueried || links.IsQueryOpen(member)))
             {
-                // Its own notice may be on its way. If it has left only the group, it sends none, but answers.
+                // The member's leave message may be in flight. If it has left only the group, it sends none, but
+                // replies to a query.
                 links.Query(member);
                 _departures[i] = (member, at, true);
                 continue;

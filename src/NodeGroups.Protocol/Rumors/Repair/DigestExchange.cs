@@ -2,20 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Writes digests of one group, and finds in a peer's digest what is missing here (anti-entropy; Demers et
-/// al., 1987).</summary>
+/// <summary>Writes the digests of one group, and compares a peer's digest with the rumors that this node has had
+/// (anti-entropy; Demers et al., 1987).</summary>
 /// <remarks>
-/// Both sides pull: each one requests what it lacks, and the receiver of a digest replies once with its own if it has
-/// more. If not all origins fit into a digest, the next one continues with the others.
-/// <para>
-/// A digest names an origin of which nothing is retained only if this node or the receiver lacks some of its rumors, so
-/// that they are counted as lost. Such a floor does not prolong the memory of the origin: members would remind each
-/// other for ever.
-/// </para>
-/// <para>
-/// An entry offers only as many rumors as every member tracks: a joining node would otherwise start further back than
-/// its window reaches. If more are retained, a second entry for the same origin says so, which released nodes skip.
-/// </para>
+/// Both sides pull: each requests what it lacks, and the receiver of a digest replies once with its own digest if it
+/// has more. If not all origins fit into a digest, the next digest continues with the rest.
+/// <para>A digest lists an origin without retained rumors only if this node or the receiver lacks some of its rumors,
+/// so that they are counted as lost. Such an entry is only a low watermark, and does not extend how long the origin is
+/// remembered. Otherwise members would remind each other of it forever.</para>
+/// <para>An entry offers only as many rumors as every member tracks, because a joining node would otherwise start
+/// further back than its window reaches. If more are retained, a second entry for the same origin says so. Released
+/// versions skip that entry.</para>
 /// </remarks>
 internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, GroupDelivery delivery)
 {
@@ -27,7 +24,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     private readonly HashSet<NodeId> _lacking = [];
     private int _next;
 
-    /// <summary>Gets a value indicating whether the last <see cref="Compare"/> gave rumors up.</summary>
+    /// <summary>Gets a value indicating whether the last <see cref="Compare"/> abandoned rumors.</summary>
     public bool FoundLost { get; private set; }
 
     /// <summary>Gets a value indicating whether the last <see cref="Compare"/> found rumors that are missing
@@ -43,8 +40,9 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     public bool HasMore { get; private set; }
 
     /// <summary>Writes a digest of what is retained.</summary>
-    /// <param name="wantsReply">Whether it opens an exchange. If not, it answers the digest compared last.</param>
-    /// <param name="mayLack">Selects the origins whose floors an opening digest has to show.</param>
+    /// <param name="wantsReply">Whether the digest opens an exchange. If not, it replies to the digest compared
+    /// last.</param>
+    /// <param name="mayLack">Selects the origins whose low watermarks an opening digest must show.</param>
     public GossipDigest Write(bool wantsReply, Predicate<OriginLog>? mayLack = null)
     {
         IReadOnlyList<OriginLog> origins = _store.Origins;
@@ -70,7 +68,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         return new GossipDigest(scope.Peers.Group, wantsReply, entries);
     }
 
-    /// <summary>Writes a digest of one origin, which shows what is gone.</summary>
+    /// <summary>Writes a digest of one origin, which shows the rumors that are not retained any more.</summary>
     public GossipDigest Write(OriginLog log)
     {
         List<DigestEntry> entries = [];
@@ -79,7 +77,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         return new GossipDigest(scope.Peers.Group, WantsReply: false, entries);
     }
 
-    /// <summary>Writes how far all origins have counted. An oldest number of 0 marks a forgotten origin.</summary>
+    /// <summary>Writes the low watermarks of all origins. An oldest number of 0 marks a forgotten origin.</summary>
     public Floors WriteFloors()
     {
         List<DigestEntry> entries = [];
@@ -97,7 +95,8 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     /// <summary>Compares a peer's entries with what this node has had, and records what the peer can send.</summary>
     /// <param name="from">The peer.</param>
     /// <param name="entries">Its entries.</param>
-    /// <param name="isOffer">False for floors, which may come while rumors still spread, and cause no requests.</param>
+    /// <param name="isOffer">False for low watermarks, which may arrive while rumors still spread, and offer no
+    /// rumors.</param>
     /// <param name="now">The time.</param>
     public void Compare(NodeId from, IReadOnlyList<DigestEntry> entries, bool isOffer, MonotonicTime now)
     {
@@ -144,8 +143,8 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         HasMore = HasMore || _store.Origins.Any(log => log.RetainedCount > 0 && !_mentioned.Contains(log.Origin));
     }
 
-    /// <summary>Remembers, for a node that joins, how far the origins had counted that have left and of which nothing
-    /// is retained. They need no log.</summary>
+    /// <summary>On a joining node, remembers the last sequence numbers of origins that have left and have no retained
+    /// rumors. They need no log.</summary>
     public void RememberFormer(Floors floors)
     {
         foreach (DigestEntry entry in floors.Entries)
@@ -215,11 +214,12 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
 
     private static bool IsOnlyFloor(DigestEntry entry) => entry.Oldest > TopOf(entry);
 
-    /// <summary>Returns whether an origin has left before this node's time, and nothing of it is offered.</summary>
+    /// <summary>Returns whether an origin left before this node joined, and the entry offers none of its
+    /// rumors.</summary>
     private bool IsFormer(DigestEntry entry) =>
         IsOnlyFloor(entry) && !scope.Peers.View.Contains(entry.Origin) && !_store.CountsLossesOf(entry.Origin);
 
-    /// <summary>Finds or adds the log of an entry's origin; null if it needs none, or there is no room.</summary>
+    /// <summary>Finds or adds the log of an entry's origin; null if it needs none, or the table is full.</summary>
     private OriginLog? FindLog(DigestEntry entry, MonotonicTime now)
     {
         if (_store.FindOrigin(entry.Origin) is { } log)
@@ -235,7 +235,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         return TopOf(entry) > _store.FormerFloors.Of(entry.Origin) ? _store.GetOrigin(entry.Origin, now) : null;
     }
 
-    /// <summary>Gives up the missing rumors that peers no longer retain.</summary>
+    /// <summary>Abandons the missing rumors that peers have evicted.</summary>
     private void FindGone(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
     {
         ulong gone = Math.Min(entry.Oldest - 1, entry.Floor);
@@ -249,7 +249,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
             _store.ExtendHistory(log, gone);
         }
 
-        // For history one peer's word is enough: nobody is owed it, and later rumors wait for it.
+        // For history, one peer's report is enough: its delivery is not guaranteed, and later rumors wait for it.
         delivery.GiveUp(log, Math.Min(gone, log.History));
         if (scope.FindDispensable(log, now) is var dispensable && dispensable < gone)
         {
@@ -267,8 +267,8 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         }
     }
 
-    /// <summary>Requests what a peer no longer retains. The origin sends it, or reports it as gone. So at least one request
-    /// is made, also after floors.</summary>
+    /// <summary>Requests from the origin what a peer has evicted. The origin sends it, or reports it as gone. At least
+    /// one request is made, even without a budget, as for low watermarks.</summary>
     private void RequestFromOrigin(OriginLog log, ulong after, ulong last, MonotonicTime now, ref int budget)
     {
         delivery.AddGap(log, last, now);
@@ -282,7 +282,8 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     {
         ulong top = Math.Min(TopOf(entry), log.Window.Floor + (ulong)scope.Settings.TrackedRumors);
 
-        // If no peer sends these, and too few report them as gone, they are lost all the same.
+        // Start the timeout, so that these rumors count as lost even if no peer sends them and too few report them as
+        // gone.
         delivery.AddGap(log, top, now);
         for (ulong s = Math.Max(log.Window.Floor + 1, entry.Oldest); s <= top && budget > 0; s++)
         {

@@ -2,28 +2,27 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Finds out, when this node joins a group, how far each origin has counted. Earlier rumors are history, whose
-/// loss does not count. From then on, an origin that this node has not heard of counts from 1.</summary>
+/// <summary>Requests each origin's low watermark from other members when this node joins a group, so that rumors from
+/// before the join (history) are not reported as lost.</summary>
 /// <remarks>
-/// The answer of a member that knows all starts settles it. In a new group there is no such member: there it is enough
-/// that all members have answered, or all that were asked in a late attempt. Released nodes do not answer. Until it is
-/// settled, the first contact with an origin is its start.
-/// <para>
-/// When two clusters merge, this node joins the other one, and asks again. It takes for a merge that several members,
-/// a quarter of all, are new to it within a while. So it counts the history of a much smaller cluster as lost. A young
-/// group can merge, too, because nodes that start together often find each other before the running ones.
-/// </para>
+/// The first sequence number whose loss counts is an origin's <em>start</em>. One reply from a member that knows all
+/// starts completes the query. A new group has no such member, so replies from all members also suffice, or from all
+/// that got a late attempt. Nodes of 0.1.1067 or older do not reply. Until completion, an origin starts at the first
+/// contact. Afterwards, a member that no reply has named starts at 1.
+/// <para>When two clusters merge, the query is repeated. A merge is assumed if several members, and at least a quarter
+/// of all, are new within a short time. So the history of a much smaller cluster counts as lost. A young group can
+/// merge, too, because nodes that start together often find each other before they find the running nodes.</para>
 /// </remarks>
 internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
 {
-    /// <summary>The number of members asked in each attempt after the first.</summary>
+    /// <summary>The number of members queried in each attempt after the first.</summary>
     private const int Asked = 3;
 
-    /// <summary>So many attempts precede the trust in members that are joining too. If any member knows the starts,
-    /// that has spread by then.</summary>
+    /// <summary>The number of attempts before replies from members that are also joining are trusted. If any member
+    /// knows the starts, they have spread by then.</summary>
     private const int AttemptsBeforeTrust = 3;
 
-    /// <summary>Attempts double their distance, and end after this number until the members change.</summary>
+    /// <summary>Attempts back off exponentially, and end after this number until the members change.</summary>
     private const int AttemptsLimit = 8;
 
     private readonly HashSet<NodeId> _answered = [];
@@ -38,7 +37,8 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
 
     private bool IsMerging => group.Store.BeforeMerge is not null;
 
-    /// <summary>Asks again after a merge, and stops to wait for answers if this node may be cut off.</summary>
+    /// <summary>Reopens the query after a merge, and stops waiting for replies if this node may be
+    /// partitioned.</summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now)
     {
         if (now >= _unseen.Until)
@@ -46,7 +46,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
             _unseen = (0, _view, now + group.Settings.IdleRepairInterval);
         }
 
-        // Short-lived members that come one after the other are no other cluster.
+        // A series of short-lived members is not another cluster.
         _view = change.Current;
         int passed = change.Left.Count(member => !_unseen.Before.Contains(member.Id));
         int unseen = change.Joined.Count(member => !group.Peers.HasFailed(member.Id));
@@ -61,12 +61,12 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
         else if ((_answered.Count > 0 || IsMerging)
             && members.Any(static member => member.Status == MemberStatus.Suspect))
         {
-            // Floors from after a cut would make history of what was lost in it.
+            // Watermarks from after a partition would turn the rumors lost during it into history.
             Settle();
         }
     }
 
-    /// <summary>Starts to ask, unless the starts are known or an attempt is scheduled.</summary>
+    /// <summary>Starts the query, unless the starts are known or an attempt is scheduled.</summary>
     public void Start(MonotonicTime now)
     {
         if (!group.Store.AreStartsKnown && Next.IsNever && group.Peers.IsMember)
@@ -94,7 +94,7 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
             : MonotonicTime.Never;
     }
 
-    /// <summary>Records an answer whose floors have been applied.</summary>
+    /// <summary>Records a reply whose watermarks have been applied.</summary>
     public void OnAnswer(NodeId from, Floors floors)
     {
         if (group.Store.AreStartsKnown)
@@ -104,7 +104,8 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
 
         _answered.Add(from);
 
-        // A node that joins two clusters at once must hear from both. The answer may not count this node yet.
+        // A node that joins two clusters at once needs replies from both. The reply's member count may not include this
+        // node yet.
         bool speaksForAll = 4L * (floors.Members + 1L) > 3L * group.Peers.View.Members.Count;
         if ((floors.IsComplete && speaksForAll && !IsMerging)
             || group.Peers.View.Members.All(one => one.Id == group.Peers.Self || _answered.Contains(one.Id)))
@@ -113,7 +114,6 @@ internal sealed class FloorQueries(GroupScope group, RepairPartners partners)
         }
     }
 
-    /// <summary>Stops to ask.</summary>
     public void Stop()
     {
         _answered.Clear();

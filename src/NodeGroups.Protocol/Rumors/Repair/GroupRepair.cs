@@ -2,17 +2,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>
-/// Brings to each member the rumors that the strategy did not: compares digests with other members, requests what is
-/// missing, and answers such requests.
-/// </summary>
+/// <summary>Recovers the rumors of one group that its gossip strategy failed to deliver (anti-entropy). It compares
+/// digests with other members, requests missing rumors, and replies to such requests.</summary>
 internal sealed class GroupRepair
 {
     private const long BytesPerInterval = 4 * 1024 * 1024;
     private const ulong GapLimit = 1024;
 
-    /// <summary>The limit before the first rumor of an origin: most of those were published before this node took part,
-    /// and come by digests.</summary>
+    /// <summary>The largest gap that is requested before an origin's first received rumor. Most of those rumors predate
+    /// this node's join, and digests reveal them.</summary>
     private const ulong FirstGapLimit = 64;
 
     /// <summary>The number of members that get the last rumors of a node that leaves; some may leave, too.</summary>
@@ -40,8 +38,8 @@ internal sealed class GroupRepair
     private long _refutations;
     private bool _hasCompared;
 
-    /// <summary>The member that has last shown expired rumors to be missing here. It may be the only one that knows of
-    /// them, so it is part of the next round, until its answers add up to a loss.</summary>
+    /// <summary>The member that last showed that this node lacks expired rumors. It may be the only one that knows of
+    /// them, so it is included in the next round, until its reports suffice to declare a loss.</summary>
     private NodeId _informant;
 
     public GroupRepair(GroupScope group, GroupDelivery delivery, DeterministicRandom random)
@@ -127,8 +125,8 @@ internal sealed class GroupRepair
         }
     }
 
-    /// <summary>Fixes an origin's start at its first rumor. If there is history, which that rumor waits for, the sender
-    /// is asked for it without a delay.</summary>
+    /// <summary>Sets the number from which an origin's losses count, when its first rumor arrives. If that rumor must
+    /// wait for history, sends a digest to the sender at once.</summary>
     public void OnContact(OriginLog log, ulong sequence, NodeId from, MonotonicTime now)
     {
         if (log.HasSentRumor)
@@ -145,8 +143,8 @@ internal sealed class GroupRepair
         }
     }
 
-    /// <summary>Records what lies between an origin's former top and a later rumor: origins count without gaps, so it is
-    /// on its way or was missed.</summary>
+    /// <summary>Records the rumors between an origin's previous highest number and a later rumor as missing. Origins
+    /// number without gaps, so these rumors are in flight or were missed.</summary>
     public void RequestGap(OriginLog log, ulong top, ulong sequence, NodeId from, MonotonicTime now)
     {
         ulong limit = Math.Min(sequence, top == 0 ? FirstGapLimit : GapLimit);
@@ -214,7 +212,8 @@ internal sealed class GroupRepair
     /// <inheritdoc cref="GroupWitnesses.Check"/>
     public void Check(PeerLinks links, MonotonicTime now) => _witnesses.Check(links, now);
 
-    /// <summary>Answers a request of a member's strategy, and records what it announces.</summary>
+    /// <summary>Replies to a request of a member's strategy, or records the rumor that the strategy
+    /// announces.</summary>
     public void Receive(NodeId from, GossipControl control, MonotonicTime now)
     {
         if (control.Kind is GossipMessageKind.Request or GossipMessageKind.Graft)
@@ -246,10 +245,11 @@ internal sealed class GroupRepair
         }
     }
 
-    /// <summary>Tells how far all origins have counted. A joining node asks before it is in the view.</summary>
+    /// <summary>Sends the low watermarks of all origins. A joining node requests them before it is in the
+    /// view.</summary>
     public void SendFloors(in Peer to) => _effects.Send(to, _exchange.WriteFloors());
 
-    /// <summary>Compares a member's floors with what this node has had.</summary>
+    /// <summary>Compares a member's low watermarks with what this node has had.</summary>
     public void Receive(int from, Floors floors, MonotonicTime now)
     {
         _peers.Members.StreamOf(from).HasSentFloors = true;
@@ -309,8 +309,8 @@ internal sealed class GroupRepair
         }
     }
 
-    /// <summary>Sends the rumors of this node that it has sent to nobody yet, as nobody can request them once it has
-    /// left.</summary>
+    /// <summary>Sends this node's rumors that no member has been sent yet, because nobody can request them once this
+    /// node has left.</summary>
     public void HandOver(MonotonicTime now)
     {
         if (_store.FindOrigin(_peers.Self) is not { RetainedCount: > 0 } own)
@@ -362,7 +362,7 @@ internal sealed class GroupRepair
         _witnesses.OnCompared(peer, entries);
     }
 
-    /// <summary>Returns whether this node has just objected to being suspected, and so may have been cut off.</summary>
+    /// <summary>Returns whether this node has just refuted a suspicion, and so may have been partitioned.</summary>
     private bool HasRefuted(bool isFirst)
     {
         bool isNew = !isFirst && _refutations != _counters.Refutations;
@@ -383,7 +383,7 @@ internal sealed class GroupRepair
         int partner = _partners.Choose(Latest, _schedule.Round, isRetaining);
         if (partner >= 0)
         {
-            // A slow partner needs the digest more than any other, but its answer would come late.
+            // A slow partner needs the digest more than any other, but its reply would come late.
             SendDigest(partner);
             if (_partners.FindSubstitute(partner) is >= 0 and int substitute)
             {
@@ -400,10 +400,9 @@ internal sealed class GroupRepair
         _schedule.Complete(now, _peers.Members.PeerCount > 0, isRetaining);
     }
 
-    /// <summary>
-    /// Returns whether half of the members joined within a while: this node was cut off, or two clusters have merged,
-    /// and each side may lack what the other has. A single joining node compares by itself.
-    /// </summary>
+    /// <summary>Returns whether half of the members joined within a short time. Then a partition has ended or two
+    /// clusters have merged, and each side may lack the other's rumors. A single joining node starts its own
+    /// comparison.</summary>
     private bool IsAfterCut(int joined, MonotonicTime now)
     {
         if (now >= _joinedUntil)

@@ -2,10 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Makes sure that every member learns of every rumor, also if that has expired before it could arrive; see
-/// <see cref="Witness"/>.</summary>
-/// <remarks>While a witness is out of reach, this node compares with the member that has answered last. Rounds of
-/// repair would find that member only by chance, and they end when nothing is retained.</remarks>
+/// <summary>Ensures that every member of a group learns of every rumor, even one that expired before it could
+/// arrive, so that the loss is reported. It checks two members for this; see <see cref="Witness"/>.</summary>
+/// <remarks>While a witness is unreachable, this node compares with the member that replied last. Repair rounds would
+/// find that member only at random, and they end when nothing is retained.</remarks>
 internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
 {
     private readonly Witness[] _witnesses =
@@ -35,15 +35,17 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
         Find(from)?.OnShown(entries);
         if (exchange.FoundExpired && exchange.FoundLost)
         {
-            // They may have lost the same rumors. If each waited for its check, a large group would take minutes.
+            // The witnesses may have lost the same rumors. If each node waited for its check, a large group would take
+            // minutes.
             Array.ForEach(_witnesses, static witness => witness.SendFloors());
         }
     }
 
-    /// <summary>Records a member's floors, after <see cref="OnCompared"/>.</summary>
+    /// <summary>Records a member's low watermarks, after <see cref="OnCompared"/>.</summary>
     public void OnAnswer(NodeId from, Floors floors, MonotonicTime now) => Find(from)?.OnAnswer(floors, now);
 
-    /// <summary>Checks that the witnesses answer, and have shown what this node had at the last check.</summary>
+    /// <summary>Checks that the witnesses reply, and have shown the watermarks that this node had at the last
+    /// check.</summary>
     public void Check(PeerLinks links, MonotonicTime now)
     {
         if (_hasViewChanged)
@@ -87,7 +89,8 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
         Array.ForEach(_witnesses, static witness => witness.IsBehind = false);
         foreach (OriginLog log in group.Store.Origins)
         {
-            // New rumors start rounds, which repair what is retained. Floors would only burden a witness that lags.
+            // New rumors start rounds, which repair the retained rumors. Watermarks would only burden a witness that
+            // lags.
             ulong owed = isActive && log.RetainedCount > 0
                 ? Math.Min(log.CheckedFloor, log.Oldest - 1)
                 : log.CheckedFloor;
@@ -101,8 +104,8 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
         }
     }
 
-    /// <summary>Compares with the member that has answered last, or queries the next one if none answers.</summary>
-    /// <returns>When a member last answered.</returns>
+    /// <summary>Compares with the member that replied last, or queries the next member if none replies.</summary>
+    /// <returns>When a member last replied.</returns>
     private MonotonicTime UseSubstitute(PeerLinks links, MonotonicTime now)
     {
         Member[] others = [.. group.Peers.View.Members.Where(member => member.Id != group.Peers.Self)];

@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Requests the rumors that are overdue, as far as the links have room: one message for each holder and
-/// origin.</summary>
+/// <summary>Sends the repair requests for a group's overdue rumors, as far as the links have capacity. It batches them
+/// into one message for each peer and origin.</summary>
 internal sealed class MissingRequests(GroupScope group, MissingRumors missing, GroupDelivery delivery) : IRequestGate
 {
     private const int Limit = 4096;
@@ -45,7 +45,7 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
         _due.Clear();
     }
 
-    // A connection keeps the order, so what the origin's copies have passed stands in no queue.
+    // A connection preserves order, so a rumor is not queued if a later one has arrived directly from its origin.
     MonotonicTime IRequestGate.FindQueuedUntil(NodeId origin, ulong sequence, MonotonicTime missingSince, MonotonicTime now) =>
         sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.Queued.FindOverdue(origin, missingSince, now) : missingSince;
 
@@ -54,7 +54,7 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
         GiveUpIfInTheWay(origin, sequence, now);
         int index = _peers.Find(holder);
 
-        // Add sends no request in these cases, and has the entry corrected instead.
+        // In the first two cases, Add sends no request, and corrects the entry instead.
         return index < 0 || !_store.IsMissing(origin, sequence)
             || (IsOwnTurn(origin, sequence, holder, now) && group.TryRequest(index, now));
     }
@@ -68,7 +68,8 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
         _peers.Members.Zones is not { } zones || !zones.IsFar(holder) || sequence <= _store.FindOrigin(origin)?.History
         || now - missing.MissingSince(origin, sequence) >= ZoneTurns.FindWait(zones.Home.SelfIndex, group.UsualBytes);
 
-    /// <summary>Gives history up for the sake of the origin's later rumors, which wait behind it.</summary>
+    /// <summary>Abandons history that has not arrived in time, because the origin's later rumors wait behind
+    /// it.</summary>
     private void GiveUpIfInTheWay(NodeId origin, ulong sequence, MonotonicTime now)
     {
         if (_store.FindOrigin(origin) is not { } log || sequence > log.History
@@ -79,17 +80,18 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
 
         if (_peers.Find(origin) < 0 && now - _repairedAt >= s_patience)
         {
-            // It has left with the members that had it, and so nobody reports it as gone.
+            // The origin has left with the members that had the history, so nobody reports it as gone.
             AbandonAfterDeparture(log);
         }
         else if (log.Order is not null && log.Window.Top > log.History)
         {
-            // Not what is younger than the application. That may have loaded its data before, and relies on the changes.
+            // Keep rumors that are younger than the application. It may have loaded its data before them, and relies on
+            // the changes.
             delivery.GiveUp(log, Math.Min(log.History, log.BeforeApplication));
         }
     }
 
-    /// <summary>Abandons the history of a departed origin if a rumor waits behind it. Otherwise a slow answer can still
+    /// <summary>Abandons the history of a departed origin if a rumor waits behind it. Otherwise a slow reply can still
     /// bring it.</summary>
     private void AbandonAfterDeparture(OriginLog log)
     {

@@ -3,12 +3,12 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Knows which members this node reaches directly, and times the checks of all groups.</summary>
-/// <remarks>
-/// A member that answers only through helpers stays alive, but gossip has no helpers. The probes of membership show
-/// most links to work at no cost. The <see cref="Prober"/> queries the others, and says which are silent: once for all
-/// groups, and without a sign of a fault only one link for every ten probes.
-/// </remarks>
+/// <summary>Tracks which members this node can reach directly, and schedules the checks of each group's
+/// <see cref="Witness"/> members.</summary>
+/// <remarks>A member that replies only to indirect probes stays alive, but gossip needs direct links. The probes of
+/// membership verify most links at no cost. The <see cref="Prober"/> pings (queries) the others, once for all
+/// groups, and reports which do not reply. Without a sign of a fault, only one link is queried in ten probe
+/// intervals.</remarks>
 internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval, MemberTable table, Action<Member> query)
 {
     private const int ProbesPerQuery = 10;
@@ -19,6 +19,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
     private MonotonicTime? _largeAt;
     private MonotonicTime _now;
 
+    /// <summary>The state of the latest ping that tests the direct link to a peer.</summary>
     private enum QueryState
     {
         None,
@@ -34,8 +35,8 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
 
     private TimeSpan QuietLimit => TimeSpan.Max(settings.Retention / 2, settings.IdleRepairInterval);
 
-    /// <summary>Records a message of membership. Any counts as an answer while no query is open: a link that fails only
-    /// in the other direction is noticed at its other end.</summary>
+    /// <summary>Records a membership message. While no query is open, any message counts as a reply, because a link
+    /// that fails only in the other direction is detected at its other end.</summary>
     public void OnReceived(NodeId from, bool isAnswer, MonotonicTime now)
     {
         if (table.Find(from) is not { } member)
@@ -47,7 +48,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         link.ReceivedAt = now;
         link.HasLeft = member.Status == MemberStatus.Left;
 
-        // A member that leaves answers no more queries.
+        // A member that leaves replies to no more queries.
         if (isAnswer || link.Query == QueryState.None || link.HasLeft)
         {
             link.AnsweredAt = now;
@@ -56,7 +57,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         }
     }
 
-    /// <summary>Records that a query has no answer. One that comes before the next check still counts.</summary>
+    /// <summary>Records that a query has timed out. A reply that arrives before the next check still counts.</summary>
     public void OnSilent(NodeId peer)
     {
         if (_links.GetValueOrDefault(peer) is { Query: QueryState.Open } link)
@@ -115,7 +116,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         Deadline = table.PresentCount > 1 || _links.Count > 0 ? _now + Interval + Interval : MonotonicTime.Never;
     }
 
-    /// <summary>Records that a group relies on a link, and when that was last known to work.</summary>
+    /// <summary>Records that a group relies on a link, and when the link was last known to work.</summary>
     public void Watch(NodeId peer, MonotonicTime answeredAt)
     {
         if (_quietest is not { } quietest || answeredAt < quietest.AnsweredAt)
@@ -134,10 +135,10 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         }
     }
 
-    /// <summary>Gets how many queries in a row a peer has not answered.</summary>
+    /// <summary>Gets how many queries in a row a peer has missed.</summary>
     public int MissesOf(NodeId peer) => _links.GetValueOrDefault(peer)?.Misses ?? 0;
 
-    /// <summary>Gets when a peer last answered; zero if that was long ago.</summary>
+    /// <summary>Gets when a peer last replied; zero if that was long ago.</summary>
     public MonotonicTime AnsweredAt(NodeId peer) => _links.GetValueOrDefault(peer)?.AnsweredAt ?? default;
 
     /// <summary>Returns whether a query of a peer has no result yet.</summary>
@@ -165,6 +166,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         return link;
     }
 
+    /// <summary>When one peer last replied over the direct link, and how many pings it has missed.</summary>
     private sealed class Link
     {
         public MonotonicTime? ReceivedAt { get; set; }

@@ -3,10 +3,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Limits how often a node sends the same rumor on request, where copies can fill its link.</summary>
+/// <summary>Limits how often this node sends the same rumor in reply to repair requests, if the rumor is large or part
+/// of a saturated stream.</summary>
 /// <remarks>All members behind a slow or stopped forwarder miss the same rumors, and repeat their requests while the
-/// answers stand in a queue. A copy for each request would block the link for seconds. Members without an answer turn
-/// to those that got one.</remarks>
+/// replies are queued. A copy for each request would block the link for seconds. Members without a reply fetch the
+/// rumor from members that got one.</remarks>
 internal sealed class RepairCopies
 {
     private const int CopiesPerPeriod = 2;

@@ -2,16 +2,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The member with which a node compares digests in one round of repair.</summary>
+/// <summary>Computes the member with which a node compares digests in one round of repair.</summary>
 /// <remarks>
-/// It depends on the latest rumor and the round, so that nodes with the same rumors form a cycle: each one is contacted
-/// exactly once. The first eight rounds go to the next member on each ring. These are the same for every rumor, so
-/// connections to them soon exist. By then nearly all gaps are closed. The next eight rounds go to random connected
-/// members, as a cycle would need new connections, and later ones, which are rare, anywhere on a ring.
-/// <para>
-/// Above 100 members, the first eight rounds go to the <see cref="Neighbours"/>, and later ones to near peers and
-/// neighbours in turn.
-/// </para>
+/// The partner depends on the latest rumor and the round, so that nodes with the same rumors form a cycle in which each
+/// is contacted exactly once. The first eight rounds go to the next member on each ring. These members are the same for
+/// every rumor, so connections to them soon exist. By then nearly all gaps are closed. The next eight rounds go to
+/// random connected members, because a cycle would need new connections. Later rounds are rare, and go anywhere on a
+/// ring.
+/// <para>Above 100 members, the first eight rounds go to the <see cref="Neighbours"/>, and later rounds alternate
+/// between recently probed peers and neighbours.</para>
 /// </remarks>
 /// <param name="self">The node.</param>
 /// <param name="latest">Its latest rumor; without an origin if it has none.</param>

@@ -3,7 +3,8 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Chooses the member to compare digests with; <see cref="RepairPartner"/> has the rule.</summary>
+/// <summary>Chooses the members to which repair sends digests, by the rule of <see cref="RepairPartner"/>, and
+/// draws random members for its other messages.</summary>
 internal sealed class RepairPartners(GroupPeers peers, GossipNode node, DeterministicRandom random)
 {
     private const int Draws = 4;
@@ -42,7 +43,8 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
         return members.Reach(partner.Place(members.Count));
     }
 
-    /// <summary>Draws a prompt member if a partner is slow; negative if it is not, or none was found.</summary>
+    /// <summary>Draws a responsive member if a partner is slow; negative if the partner is not slow, or none was
+    /// found.</summary>
     public int FindSubstitute(int partner)
     {
         if (!IsSlow(partner))
@@ -77,8 +79,9 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
         }
     }
 
-    /// <summary>Like <see cref="DrawSeveral"/>, for a question that can be repeated, and so may go to fewer.
-    /// Otherwise, many new nodes would all dial at once.</summary>
+    /// <summary>Like <see cref="DrawSeveral"/>, but a new node in a large group prefers fewer members to new
+    /// connections. Otherwise many new nodes would dial at once. Use it for requests that can be
+    /// repeated.</summary>
     public List<int> DrawWithoutDial(int count)
     {
         List<int> drawn = LacksNeighbours

@@ -2,19 +2,18 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The member before this node on one ring, which has to show that it has reached this node's floors.</summary>
-/// <remarks>
-/// A ring crosses every division of a group, so whatever a part has missed, one of its members is the witness of a node
-/// that knows it. Without a fault, the witness shows its floors in the digest that it sends along the ring after each
-/// rumor, and costs nothing. Otherwise this node sends its own floors and requests the witness's, until they agree.
-/// </remarks>
+/// <summary>Verifies that this node's predecessor on one ring (its witness) has reached this node's low watermarks, so
+/// that no lost rumor goes unnoticed.</summary>
+/// <remarks>A ring crosses every partition of a group. So if one side has missed a rumor, one of its members is the
+/// witness of a node that had it. Without a fault, the witness shows its watermarks in the digest that it sends along
+/// the ring after each rumor, at no extra cost. Otherwise the two nodes exchange watermarks until they agree.</remarks>
 internal sealed class Witness(GroupScope group, DigestExchange exchange, int ring)
 {
-    /// <summary>Attempts double their distance so often, as nodes of 0.1.1067 or older never answer.</summary>
+    /// <summary>How often the interval between attempts doubles. Nodes of 0.1.1067 or older never reply.</summary>
     private const int Doublings = 10;
 
-    /// <summary>After so many attempts, an origin that has left and that the witness does not name is one that it has
-    /// forgotten, or one from before its time.</summary>
+    /// <summary>After this many attempts, the witness is assumed to have forgotten, or never known, a departed origin
+    /// that it does not list.</summary>
     private const int AttemptsForFormer = 3;
 
     private readonly RumorStore _store = group.Store;
@@ -26,7 +25,8 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
     /// <summary>Gets the member; without an id if there is none.</summary>
     public Peer Peer { get; private set; }
 
-    /// <summary>Gets or sets a value indicating whether the last check found that it lacks older rumors.</summary>
+    /// <summary>Gets or sets a value indicating whether the last check found that the witness lacks older
+    /// rumors.</summary>
     public bool IsBehind { get; set; }
 
     /// <summary>Chooses the member, without sorting the ring.</summary>
@@ -54,19 +54,19 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
     }
 
-    /// <summary>Returns whether it has yet to show an origin's floor.</summary>
+    /// <summary>Returns whether the witness has yet to show that it has reached a watermark of an origin.</summary>
     public bool Lacks(OriginLog log, ulong floor) =>
         log.Shown[ring] < floor && !Peer.Id.IsNone && log.Origin != Peer.Id;
 
-    /// <summary>Requests its floors even if it lacks nothing, as this node was out of reach. Nodes of 0.1.1443 or older
-    /// have no witnesses, and so would not send theirs.</summary>
+    /// <summary>Makes the next attempt request the witness's watermarks even if it lacks nothing, because this node was
+    /// unreachable. Nodes of 0.1.1443 or older have no witnesses, and would not send theirs.</summary>
     public void OnCutOff()
     {
         _mayKnowMore = true;
         ResetAttempts();
     }
 
-    /// <summary>Records the floors in its digest.</summary>
+    /// <summary>Records the watermarks in the witness's digest.</summary>
     public void OnShown(IReadOnlyList<DigestEntry> entries)
     {
         for (int i = 0; i < entries.Count; i++)
@@ -78,7 +78,7 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
     }
 
-    /// <summary>Records its answer, after <see cref="OnShown"/>.</summary>
+    /// <summary>Records the witness's reply, after <see cref="OnShown"/>.</summary>
     public void OnAnswer(Floors floors, MonotonicTime now)
     {
         _mayKnowMore = false;
@@ -95,7 +95,7 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
     }
 
-    /// <summary>Exchanges floors if they may differ. While the link is broken, it only queries that.</summary>
+    /// <summary>Exchanges watermarks if they may differ. While the link is broken, it only pings the witness.</summary>
     public void Check(PeerLinks links, MonotonicTime now)
     {
         if (Peer.Id.IsNone)
@@ -126,7 +126,7 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
     }
 
-    /// <summary>Sends a digest with the floors that it has yet to show.</summary>
+    /// <summary>Sends a digest with the watermarks that the witness has yet to show.</summary>
     public void SendFloors()
     {
         if (group.Peers.View.Contains(Peer.Id) && !Peer.Id.IsNone)
@@ -135,7 +135,7 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
     }
 
-    /// <summary>Sends the last rumors of this node if it lacks older ones, as this node leaves before the next
+    /// <summary>Sends this node's last rumors if the witness lacks older ones, because this node leaves before the next
     /// check.</summary>
     public void HandOver(OriginLog own, MonotonicTime now)
     {
