@@ -3,14 +3,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Gives each number of each origin to the application once: as a rumor, or as a loss.</summary>
-/// <remarks>
-/// An origin's floor is the number up to which all rumors have arrived or are given up, and in the publisher's order a
-/// message is delivered when the floor reaches it. Every rise of a floor passes this class, so no loss goes unreported.
-/// A gap is given up when peers no longer retain it, when too much waits behind it, and after
-/// <see cref="GossipSettings.Retention"/> unless its origin keeps it. A shorter time would lose rumors that repair can still
-/// bring.
-/// </remarks>
+/// <summary>Delivers the rumors of one group to the application, so that each sequence number of each origin appears
+/// once: as a rumor, or as a reported loss.</summary>
+/// <remarks>An origin's low watermark is the number up to which all rumors have arrived or are abandoned. In
+/// publisher order, a message is delivered when the watermark reaches it. Missing rumors are abandoned through this
+/// class, so no loss goes unreported. A gap is abandoned when peers have evicted its rumors, when too much waits
+/// behind it, and after <see cref="GossipSettings.Retention"/> unless its origin still retains them. A shorter time
+/// would lose rumors that repair can still fetch.</remarks>
 internal sealed class GroupDelivery(GroupScope group)
 {
     private const int FewGaps = 64;
@@ -19,12 +18,12 @@ internal sealed class GroupDelivery(GroupScope group)
     /// ranges of another origin in it.</summary>
     private readonly List<SequenceRange> _lost = [];
 
-    /// <summary>The gaps in the order in which they were noticed. Closed ones are removed now and then.</summary>
+    /// <summary>The gaps in the order in which they were detected. Closed gaps are removed periodically.</summary>
     private Queue<Gap> _gaps = new();
     private int _sweepAt = FewGaps;
     private MessageOrder _order;
 
-    /// <summary>Gets what waits for its turn.</summary>
+    /// <summary>Gets the totals of the rumors that wait for in-order delivery.</summary>
     public WaitingRumors Waiting { get; } = new(group.Settings, group.Node);
 
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
@@ -49,8 +48,8 @@ internal sealed class GroupDelivery(GroupScope group)
         return mark;
     }
 
-    /// <summary>Delivers new rumors, and those that have waited for them; or keeps them until it is their
-    /// turn.</summary>
+    /// <summary>Delivers new rumors and those that have waited for them, or buffers them until earlier rumors
+    /// arrive.</summary>
     public void Deliver(OriginLog log, in RumorSlice rumors)
     {
         RumorKind kind = rumors.First.Kind;
@@ -60,7 +59,7 @@ internal sealed class GroupDelivery(GroupScope group)
             return;
         }
 
-        // Spread calls pass at once, as their handlers run concurrently anyway.
+        // Calls that spread by gossip are delivered at once, because their handlers run concurrently anyway.
         bool isOrdered = _order == MessageOrder.Publisher && LargeKind.Base(kind) == RumorKind.Message
             && kind != RumorKind.Invocation;
         if (isOrdered && (isLarge || log.Order is not null || rumors.Last > log.Window.Floor))
@@ -81,7 +80,7 @@ internal sealed class GroupDelivery(GroupScope group)
         log.Order?.Release(log.Window.Floor);
     }
 
-    /// <summary>Reports a new rumor as lost, as this node does not accept it. Later ones must not wait for it.</summary>
+    /// <summary>Reports a new rumor as lost, because this node refuses it. Later rumors must not wait for it.</summary>
     public void Refuse(OriginLog log, ulong sequence)
     {
         group.Effects.Drop();
@@ -93,7 +92,7 @@ internal sealed class GroupDelivery(GroupScope group)
     public void EndTransfer(RumorMessage description, RumorMessage? whole) =>
         group.Store.FindOrigin(description.Origin)?.Order?.EndTransfer(description, whole);
 
-    /// <summary>Gives up the missing rumors up to a number, and delivers what has waited for them.</summary>
+    /// <summary>Abandons the missing rumors up to a number, and delivers what has waited for them.</summary>
     public void GiveUp(OriginLog log, ulong floor)
     {
         _lost.Clear();
@@ -102,7 +101,7 @@ internal sealed class GroupDelivery(GroupScope group)
         log.Order?.Release(log.Window.Floor);
     }
 
-    /// <summary>Records that rumors up to a number exist, so that those which do not arrive are given up.</summary>
+    /// <summary>Records that rumors up to a number exist, so that those which do not arrive are abandoned.</summary>
     public void AddGap(OriginLog log, ulong last, MonotonicTime now)
     {
         if (_gaps.Count >= _sweepAt)
@@ -119,8 +118,8 @@ internal sealed class GroupDelivery(GroupScope group)
         }
     }
 
-    /// <summary>Gives up the oldest gaps while too much waits.</summary>
-    /// <returns>A large payload that has to be given up, too; null if there is room.</returns>
+    /// <summary>Abandons the oldest gaps while too much waits.</summary>
+    /// <returns>A large payload that must be abandoned, too; null if there is none.</returns>
     public RumorId? MakeRoom()
     {
         if (!Waiting.IsOverLimit)
@@ -142,7 +141,7 @@ internal sealed class GroupDelivery(GroupScope group)
         return blocked is null ? null : new RumorId(group.Peers.Group, blocked.Origin, blocked.Order!.OldestTransfer);
     }
 
-    /// <summary>Gives up the gaps that no member can fill any more.</summary>
+    /// <summary>Abandons the gaps that no member can fill any more.</summary>
     public void Advance(MonotonicTime now)
     {
         while (_gaps.TryPeek(out Gap oldest) && (!oldest.IsOpen || Next <= now))
@@ -157,7 +156,8 @@ internal sealed class GroupDelivery(GroupScope group)
         }
     }
 
-    /// <summary>Delivers all that waits behind gaps and reports these, as this node leaves.</summary>
+    /// <summary>Delivers all rumors that wait behind gaps, and reports the gaps as lost, because this node is
+    /// leaving.</summary>
     public void CloseGaps()
     {
         while (_gaps.TryDequeue(out Gap gap))
@@ -173,7 +173,7 @@ internal sealed class GroupDelivery(GroupScope group)
 
     private OriginOrder OrderOf(OriginLog log) => log.Order ??= new OriginOrder(group, log, Waiting);
 
-    /// <summary>Reports each lost range in its place among the rumors that have waited.</summary>
+    /// <summary>Reports each lost range in sequence with the rumors that have waited.</summary>
     private void ReportLost(OriginLog log)
     {
         foreach (SequenceRange range in _lost)
@@ -183,7 +183,8 @@ internal sealed class GroupDelivery(GroupScope group)
         }
     }
 
-    /// <summary>Missing rumors up to a number, and since when their time limit runs, for which time.</summary>
+    /// <summary>Missing rumors up to a number, with the start of their current timeout and the number of timeouts so
+    /// far.</summary>
     private readonly record struct Gap(OriginLog Log, ulong Last, MonotonicTime Since, int Round = 1)
     {
         public bool IsOpen => Last > Log.Window.Floor;

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The rumors of one origin that wait for earlier ones, and its incomplete large payloads.</summary>
+/// <summary>The reorder buffer of one origin. It keeps rumors until earlier rumors have arrived and earlier large
+/// payloads are complete, so that they are delivered in order.</summary>
 /// <remarks>Behind a gap in the numbers all topics wait, as a missing rumor's topic is unknown. Behind an incomplete
 /// large payload only its topic waits.</remarks>
 internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors total)
@@ -10,7 +11,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
     private readonly PriorityQueue<Entry, ulong> _behindGap = new();
     private readonly Dictionary<string, Queue<Entry>> _behindLarge = [];
 
-    /// <summary>The incomplete large payloads; with their entries if they have a place in the order.</summary>
+    /// <summary>The incomplete large payloads by sequence number. The entry is null for an unordered payload.</summary>
     private readonly SortedList<ulong, Entry?> _transfers = [];
     private int _blockedCount;
     private long _blockedBytes;
@@ -27,7 +28,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
     /// <summary>Gets the lowest number of an incomplete large payload; there must be one.</summary>
     public ulong OldestTransfer => _transfers.GetKeyAtIndex(0);
 
-    /// <summary>Delivers messages, or keeps them until it is their turn.</summary>
+    /// <summary>Delivers messages, or buffers them until earlier messages are delivered.</summary>
     /// <param name="rumors">The messages, or the description of a large one.</param>
     /// <param name="floor">The number up to which all rumors have arrived or are lost.</param>
     public void Add(in RumorSlice rumors, ulong floor)
@@ -73,7 +74,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
                 _behindLarge.Add(entry.Topic, blocked = new Queue<Entry>());
             }
 
-            // The entry keeps its place if the other queue cannot grow.
+            // Enqueue first, so that the entry is not lost if the other queue cannot grow.
             blocked.Enqueue(entry);
             _behindGap.Dequeue();
             CountBlocked(entry, 1);
@@ -113,8 +114,7 @@ internal sealed class OriginOrder(GroupScope group, OriginLog log, WaitingRumors
         }
     }
 
-    /// <summary>Adds up the entries that are kept, without the running totals, so that simulations can check
-    /// those.</summary>
+    /// <summary>Adds up the buffered entries, so that simulations can check the running totals.</summary>
     public (int Count, long Bytes) Measure()
     {
         (int Count, long Bytes) sum = default;

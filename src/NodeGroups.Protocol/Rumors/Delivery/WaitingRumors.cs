@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Counts what waits for its turn in one group. It has the limits of the retention: a gap with more behind it
-/// has been displaced at the other members, too.</summary>
+/// <summary>Counts the rumors of one group that wait for in-order delivery, and tells when there are too
+/// many.</summary>
+/// <remarks>The limits are those of the retention. If more waits behind a gap, the other members have evicted the
+/// missing rumors, too.</remarks>
 internal sealed class WaitingRumors(GossipSettings settings, GossipNode node)
 {
     private readonly RetentionBudget? _budget = node.Retention;

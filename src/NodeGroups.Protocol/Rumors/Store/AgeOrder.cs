@@ -1,7 +1,9 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Retained runs in the order of their publication.</summary>
-/// <remarks>Nearly all are new when they arrive, and form a linked list. Those that were old are in a heap.</remarks>
+/// <summary>Orders the retained rumors of a group by their time of publication, so that the store can evict the oldest
+/// first.</summary>
+/// <remarks>Nearly all runs of rumors are new when they arrive, and are appended to a linked list. Runs that arrive old
+/// go into a heap.</remarks>
 internal sealed class AgeOrder
 {
     private readonly PriorityQueue<StoredRun, long> _old = new();
@@ -29,7 +31,7 @@ internal sealed class AgeOrder
         }
     }
 
-    /// <summary>Allocates the room for an old run, so that <see cref="Add"/> cannot fail.</summary>
+    /// <summary>Allocates space for an old run, so that <see cref="Add"/> cannot fail.</summary>
     public void ReserveOld() => _old.EnsureCapacity(_old.Count + 1);
 
     /// <summary>Adds a run that has just arrived.</summary>

@@ -1,31 +1,32 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>How far origins had counted for which this node keeps no log any more. If one returns, its earlier rumors
-/// must not count as lost.</summary>
+/// <summary>Remembers the last known sequence number (low watermark) of up to 1,024 origins for which this node has no
+/// log. If such an origin returns, its earlier rumors must not be reported as lost.</summary>
 internal sealed class FormerFloors
 {
     private const int Limit = 1024;
     private const int LatestShared = 64;
     private readonly OrderedDictionary<NodeId, ulong> _floors = [];
 
-    /// <summary>The origins whose losses this node has counted itself. Of the others it has only been told.</summary>
+    /// <summary>The origins whose losses this node has counted itself. The other watermarks come from peers.</summary>
     private readonly HashSet<NodeId> _counted = [];
 
-    /// <summary>Gets the floors that a joining node needs, the oldest first: of the origins that are still in the
-    /// cluster, and of the latest others, which may only be cut off. With all, a join would cost ever more.</summary>
+    /// <summary>Gets the watermarks that a joining node needs, the oldest first: those of origins still in the cluster,
+    /// and of the latest others, which may only be partitioned. Sending all would make joins ever more
+    /// expensive.</summary>
     public IEnumerable<KeyValuePair<NodeId, ulong>> FindShared(Predicate<NodeId> isPresent) =>
         _floors.Where((former, index) => index >= _floors.Count - LatestShared || isPresent(former.Key));
 
-    /// <summary>Gets an origin's floor; 0 if it is unknown.</summary>
+    /// <summary>Gets an origin's watermark; 0 if it is unknown.</summary>
     public ulong Of(NodeId origin) => _floors.GetValueOrDefault(origin);
 
-    /// <summary>Remembers a floor, and forgets the oldest one beyond the limit.</summary>
+    /// <summary>Remembers a watermark, and forgets the oldest one beyond the limit.</summary>
     /// <param name="origin">The origin.</param>
-    /// <param name="floor">Its floor.</param>
+    /// <param name="floor">Its watermark.</param>
     /// <param name="wasCounted">Whether this node has counted the origin's losses up to there.</param>
     public void Add(NodeId origin, ulong floor, bool wasCounted = false)
     {
-        // Another node's floor must not move this node's own: the rumors between them are its loss.
+        // A peer's watermark must not replace this node's own, because the rumors between them are lost here.
         if (floor > Of(origin) && !_counted.Contains(origin))
         {
             _floors[origin] = floor;
@@ -42,10 +43,11 @@ internal sealed class FormerFloors
         }
     }
 
-    /// <summary>Removes and returns an origin's floor, which is 0 if it is unknown.</summary>
+    /// <summary>Removes and returns an origin's watermark, which is 0 if it is unknown.</summary>
     public (ulong Floor, bool WasCounted) Take(NodeId origin) =>
         (_floors.Remove(origin, out ulong floor) ? floor : 0, _counted.Remove(origin));
 
-    /// <summary>Ends all counts, as this node leaves the group: what is published meanwhile is not its loss.</summary>
+    /// <summary>Stops counting losses when this node leaves the group. Rumors published during its absence are not
+    /// lost.</summary>
     public void EndCounts() => _counted.Clear();
 }

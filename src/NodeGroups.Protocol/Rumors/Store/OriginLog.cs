@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The rumors of one origin in one group: which ones this node has had, and which it retains.</summary>
+/// <summary>What this node knows about one origin (publisher) in one group: which rumors it has had, which it retains,
+/// and the state of their repair and flow control.</summary>
 internal sealed class OriginLog(NodeId origin, int windowSize)
 {
     private const int VotesForLoss = 4;
@@ -11,13 +12,12 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     private ulong _goneFloor;
     private WitnessFloors _shown;
 
-    /// <summary>Gets the origin.</summary>
     public NodeId Origin { get; } = origin;
 
     /// <summary>Gets the window of known sequences.</summary>
     public OriginWindow Window { get; } = new(windowSize);
 
-    /// <summary>Gets or sets a value indicating whether the start is still open; see
+    /// <summary>Gets or sets a value indicating whether the number from which losses count is still undecided; see
     /// <see cref="RumorStore.FixStart"/>.</summary>
     public bool IsFresh { get; set; } = true;
 
@@ -32,16 +32,17 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets or sets a value indicating whether one of its rumors has arrived since this node joined.</summary>
     public bool HasSentRumor { get; set; }
 
-    /// <summary>Gets the last rumor that was published before this node took part.</summary>
+    /// <summary>Gets the last sequence number that was published before this node joined.</summary>
     public ulong History => Window.CountFrom - 1;
 
-    /// <summary>Gets or sets the last rumor that is known to be older than the application, too.</summary>
+    /// <summary>Gets or sets the last sequence number that is known to be older than the application, too.</summary>
     public ulong BeforeApplication { get; set; }
 
     /// <summary>Gets or sets the first rumor that was not delivered as history.</summary>
     public ulong FirstAsNews { get; set; } = ulong.MaxValue;
 
-    /// <summary>Gets or sets the end of the latest gap that has opened while the origin was in touch.</summary>
+    /// <summary>Gets or sets the end of the latest gap that opened while this node was in contact with the
+    /// origin.</summary>
     public ulong MissedInTouch { get; set; }
 
     /// <summary>Gets or sets the last rumor that the origin or its relay has sent here without a request.</summary>
@@ -50,31 +51,34 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Gets or sets the highest number that a request or digest has shown to exist.</summary>
     public ulong Highest { get; set; }
 
-    /// <summary>Gets or sets the number up to which missing rumors have a time limit.</summary>
+    /// <summary>Gets or sets the number up to which missing rumors have a timeout.</summary>
     public ulong GapsUpTo { get; set; }
 
-    /// <summary>Gets or sets what waits for its turn; null if nothing ever had to.</summary>
+    /// <summary>Gets or sets the rumors that wait for in-order delivery; null if none ever had to.</summary>
     public OriginOrder? Order { get; set; }
 
     /// <summary>Gets or sets when the origin was last a member, or one of its rumors arrived or was offered.</summary>
     public MonotonicTime Mentioned { get; set; }
 
-    /// <summary>Gets or sets when this node last made the origin hold back; null if it does not.</summary>
+    /// <summary>Gets or sets when this node last requested that the origin pause; null if there is no such
+    /// hold.</summary>
     public MonotonicTime? HeldAt { get; set; }
 
-    /// <summary>Gets or sets the number up to which no member needs rumors any more, as receipts have shown.</summary>
+    /// <summary>Gets or sets the number up to which no member needs the rumors any more, according to
+    /// acknowledgements.</summary>
     public ulong Confirmed { get; set; }
 
     /// <summary>Gets or sets the number up to which the origin has said that it keeps nothing for this node.</summary>
     public ulong KeptAfter { get; set; }
 
-    /// <summary>Gets or sets the receipts that the origin has requested; null if it never has.</summary>
+    /// <summary>Gets or sets the acknowledgements that the origin has requested; null if it never has.</summary>
     public OwedReceipts? Receipts { get; set; }
 
-    /// <summary>Gets the floors that the witnesses have shown.</summary>
+    /// <summary>Gets the low watermarks that the witnesses have shown.</summary>
     public Span<ulong> Shown => _shown;
 
-    /// <summary>Gets or sets the floor at the last check, which the witnesses should have by the next.</summary>
+    /// <summary>Gets or sets the low watermark at the last check, which the witnesses should reach by the next
+    /// check.</summary>
     public ulong CheckedFloor { get; set; }
 
     /// <summary>Gets a value indicating whether rumors are known to be missing.</summary>
@@ -93,14 +97,13 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
         ? new RunPart(run, sequence, Math.Min(most, run.Count - (int)(sequence - run.Sequence)))
         : null;
 
-    /// <summary>Retains rumors.</summary>
     public void Add(StoredRun run) => _retained.Add(run);
 
     /// <summary>Removes the first rumors of a run.</summary>
     public void Remove(StoredRun run, int count) => _retained.Remove(run, count);
 
-    /// <summary>Records that a peer no longer retains the sequences up to a floor. The fourth such report makes them
-    /// lost.</summary>
+    /// <summary>Records a peer's report that it has evicted the rumors up to a number. The fourth such report makes
+    /// them lost.</summary>
     /// <returns>The number up to which rumors are lost; 0 while another peer may retain them.</returns>
     public ulong RecordGone(ulong floor)
     {

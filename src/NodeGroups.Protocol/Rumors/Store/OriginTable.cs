@@ -2,13 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The origins of one group's rumors: members of the cluster, and a few unknown ones.</summary>
-/// <remarks>
-/// A rumor may arrive before this node knows its origin as a member. So there is room for
-/// <see cref="GossipSettings.StrangersLimit"/> unknown origins. A new one replaces one that no message has named for
-/// <see cref="GossipSettings.Retention"/>: earlier, a late copy would be delivered twice. Repair fetches refused rumors
-/// when their origin proves to be a member.
-/// </remarks>
+/// <summary>Holds an <see cref="OriginLog"/> for each node that has published in a group, and limits the number of
+/// origins that are not known as members of the cluster.</summary>
+/// <remarks>A rumor may arrive before this node knows its origin as a member. So up to
+/// <see cref="GossipSettings.StrangersLimit"/> unknown origins are allowed. A new origin replaces one only if no
+/// message has named that one for <see cref="GossipSettings.Retention"/>, because a late copy would otherwise be
+/// delivered twice. Repair fetches refused rumors when their origin proves to be a member.</remarks>
 internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicate<NodeId> isMember)
 {
     private readonly Dictionary<NodeId, OriginLog> _byOrigin = [];
@@ -20,14 +19,13 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     /// <summary>Gets the origins in the order of their first rumors.</summary>
     public IReadOnlyList<OriginLog> All => _origins;
 
-    /// <summary>Gets how far forgotten origins had counted.</summary>
+    /// <summary>Gets the last sequence numbers of forgotten origins.</summary>
     public FormerFloors Former { get; } = new();
 
-    /// <summary>Finds an origin.</summary>
     public OriginLog? Find(NodeId origin) =>
         _latest is { } latest && latest.Origin == origin ? latest : _latest = _byOrigin.GetValueOrDefault(origin);
 
-    /// <summary>Finds or adds an origin; null if it is unknown and there is no room.</summary>
+    /// <summary>Finds or adds an origin; null if it is unknown and the limit is reached.</summary>
     public OriginLog? Get(NodeId origin, MonotonicTime now)
     {
         if (Find(origin) is { } log)
@@ -94,8 +92,8 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
         return next;
     }
 
-    /// <summary>Returns whether there is room for an unknown origin.</summary>
-    /// <remarks>If there seems to be none, some may have become members or be old. That is checked rarely, so that a
+    /// <summary>Returns whether another unknown origin may be added.</summary>
+    /// <remarks>At the limit, some origins may have become members or have expired. That is checked rarely, so that a
     /// flood of rumors causes little work.</remarks>
     private bool HasRoom(MonotonicTime now)
     {
@@ -108,9 +106,11 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
         return _unknownCount < settings.StrangersLimit;
     }
 
-    /// <summary>Counts the unknown origins, and forgets the oldest until half of their room is free.</summary>
+    /// <summary>Counts the unknown origins. At the limit, forgets the oldest until half of the capacity is
+    /// free.</summary>
     /// <param name="now">The time.</param>
-    /// <param name="mustForget">Whether to forget those, too, that were named lately or have retained rumors.</param>
+    /// <param name="mustForget">Whether to also forget origins that were named recently or have retained
+    /// rumors.</param>
     private void MakeRoom(MonotonicTime now, bool mustForget)
     {
         List<OriginLog> unknown = _origins.FindAll(log => log.Origin != self && !isMember(log.Origin));

@@ -1,29 +1,29 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The known sequences of one origin: all up to a floor, and a bitmap of those above it.</summary>
-/// <remarks>
-/// The bitmap covers at most <c>size</c> sequences. One up to twice as far above the floor moves the window, and the
-/// missing ones that fall below the floor are lost. One still farther is refused, so that a single wrong number does
-/// not clear the window. A node that is so far behind learns the new floor from its peers' digests. The window does not
-/// expire, so old sequences are always recognized.
-/// </remarks>
+/// <summary>A sliding window that records which sequence numbers of one origin this node has seen: all up to a low
+/// watermark, and a bitmap of those above it.</summary>
+/// <remarks>The bitmap covers at most <c>size</c> numbers. A number up to twice as far above the watermark moves the
+/// window, and missing numbers that fall below the watermark are lost. A still higher number is refused, so that one
+/// wrong number does not clear the window. A node that is so far behind learns the new watermark from digests. The
+/// window does not expire, so duplicates are always recognized.</remarks>
 internal sealed class OriginWindow(int size)
 {
     private ulong[] _bits = [];
 
-    /// <summary>Gets the sequence up to which all are known or lost.</summary>
+    /// <summary>Gets the low watermark: the number up to which all rumors have arrived or are lost.</summary>
     public ulong Floor { get; private set; }
 
-    /// <summary>Gets the highest known sequence; the floor if none is above it.</summary>
+    /// <summary>Gets the highest known sequence number; at least the watermark.</summary>
     public ulong Top { get; private set; }
 
-    /// <summary>Gets the first sequence whose loss counts. Earlier ones were published before this node took
-    /// part.</summary>
+    /// <summary>Gets the first sequence number whose loss counts. Earlier rumors were published before this node
+    /// joined.</summary>
     public ulong CountFrom { get; private set; } = 1;
 
     private ulong Capacity => (ulong)_bits.Length * 64;
 
-    /// <summary>Sets the first sequence whose loss counts, and raises the floor until the window reaches it.</summary>
+    /// <summary>Sets the first number whose loss counts, and raises the watermark until the window reaches that
+    /// number.</summary>
     public void CountLossesFrom(ulong sequence)
     {
         CountFrom = sequence;
@@ -36,7 +36,7 @@ internal sealed class OriginWindow(int size)
     /// <summary>Returns whether a sequence is known or lost.</summary>
     public bool Knows(ulong sequence) => sequence <= Floor || (sequence <= Top && IsSet(sequence));
 
-    /// <summary>Counts the sequences from one on that are all known or all unknown, up to a number.</summary>
+    /// <summary>Counts the consecutive sequence numbers that are all known or all unknown, up to a maximum.</summary>
     public int CountAlike(ulong sequence, int most)
     {
         if (sequence > Top)
@@ -94,8 +94,8 @@ internal sealed class OriginWindow(int size)
         return WindowMark.New;
     }
 
-    /// <summary>Raises the floor. Missing sequences below it are lost.</summary>
-    /// <param name="floor">The new floor. One that is not above the present floor has no effect.</param>
+    /// <summary>Raises the low watermark. Missing rumors up to it are lost.</summary>
+    /// <param name="floor">The new watermark. It has no effect unless it is higher.</param>
     /// <param name="lost">Receives the lost sequences that count, in their order.</param>
     public void RaiseFloor(ulong floor, List<SequenceRange>? lost)
     {

@@ -2,7 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Separates a payload from the memory of others, which can then be released or used again.</summary>
+/// <summary>Copies a rumor's payload out of a larger shared buffer, so that retaining the payload does not keep that
+/// buffer in use.</summary>
 internal static class OwnPayload
 {
     /// <summary>Returns the payload in an array of its own, or in one that holds little else.</summary>

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The memory of retained payloads, which is used again and again.</summary>
-/// <remarks>Otherwise a stream would leave thousands of arrays a second that have lived too long to be collected
+/// <summary>An arena of reusable memory blocks that holds the payloads of a group's retained rumors.</summary>
+/// <remarks>Without it, a stream would allocate thousands of arrays a second that live too long to be collected
 /// cheaply. Only the store may see this memory: receivers get copies.</remarks>
 internal sealed class RetainedBytes
 {
@@ -94,7 +94,7 @@ internal sealed class RetainedBytes
         }
     }
 
-    /// <summary>Gets the shared block, or a new one if that has no room.</summary>
+    /// <summary>Gets the current shared block, or a new one if the bytes do not fit.</summary>
     private Block MakeRoom(int bytes)
     {
         if (_current is null || _current.Bytes.Length - _current.Used < bytes)
@@ -109,7 +109,7 @@ internal sealed class RetainedBytes
         return _current;
     }
 
-    /// <summary>Gets a block for one payload, at most a quarter larger than that.</summary>
+    /// <summary>Gets a block for one payload, at most a quarter larger than the payload.</summary>
     private Block TakeSingle(int bytes)
     {
         foreach (Block free in _freeSingles)
@@ -133,22 +133,21 @@ internal sealed class RetainedBytes
         }
     }
 
-    /// <summary>An array with payloads one after the other.</summary>
+    /// <summary>An array that holds consecutive payloads.</summary>
     public sealed class Block(byte[] bytes)
     {
-        /// <summary>Gets the memory.</summary>
         public byte[] Bytes { get; } = bytes;
 
         /// <summary>Gets a value indicating whether it is for one larger payload.</summary>
         public bool IsSingle { get; init; }
 
-        /// <summary>Gets or sets how much of it has been given away.</summary>
+        /// <summary>Gets or sets the number of allocated bytes.</summary>
         public int Used { get; set; }
 
         /// <summary>Gets or sets the number of copies that are still used.</summary>
         public int Copies { get; set; }
 
-        /// <summary>Gives the next bytes away for a copy.</summary>
+        /// <summary>Allocates the next bytes for a copy.</summary>
         public Memory<byte> Take(int count)
         {
             (Used, Copies) = (Used + count, Copies + 1);

@@ -1,20 +1,19 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The retained rumors of one origin by number.</summary>
-/// <remarks>Their runs are in a sorted ring. Nearly all come at its end and go at its start; for the others, the
-/// shorter side moves.</remarks>
+/// <summary>Indexes the retained rumors of one origin by sequence number.</summary>
+/// <remarks>The runs of rumors are in a sorted ring buffer. Nearly all are added at its end and removed at its start.
+/// For other positions, the shorter side is shifted.</remarks>
 internal sealed class RetainedRumors
 {
     private const int FirstPlaces = 4;
 
-    /// <summary>The most places that are kept while there is no rumor.</summary>
+    /// <summary>The most slots that are kept while the buffer is empty.</summary>
     private const int EmptyLimit = 256;
 
     private (ulong Last, StoredRun Run)[] _places = [];
     private int _start;
     private int _runs;
 
-    /// <summary>Gets the number of rumors.</summary>
     public int Count { get; private set; }
 
     /// <summary>Gets the smallest number; 0 if there is none.</summary>

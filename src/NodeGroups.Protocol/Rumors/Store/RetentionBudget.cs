@@ -2,9 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The memory for the rumors of all groups, on a node with a small heap.</summary>
-/// <remarks>Beyond the limit, the largest store loses its oldest rumors, so that a busy group does not displace a quiet one.
-/// Own rumors whose receipts this node awaits are never removed: the publisher waits before they fill the budget.</remarks>
+/// <summary>Limits the memory that the retained rumors of all groups take together, on a node with a small
+/// heap.</summary>
+/// <remarks>Beyond the limit, the largest store evicts its oldest rumors, so that a busy group does not displace a
+/// quiet one. This node's own rumors are never evicted while it awaits their acknowledgements. Instead, the publisher
+/// waits before they fill the budget.</remarks>
 internal sealed class RetentionBudget(long limit, IEffects effects)
 {
     /// <summary>What a <see cref="StoredRun"/> and its slot take besides the payloads.</summary>
@@ -21,23 +23,27 @@ internal sealed class RetentionBudget(long limit, IEffects effects)
 
     public bool IsHalfUsed => _used >= limit / 2;
 
-    /// <summary>Gets or sets the memory of the own rumors whose receipts this node has requested and awaits.</summary>
+    /// <summary>Gets or sets the memory of this node's rumors whose requested acknowledgements are
+    /// outstanding.</summary>
     public long Unconfirmed { get; set; }
 
-    /// <summary>Gets a value indicating whether own rumors have used their part. The rest is for those of other origins.</summary>
+    /// <summary>Gets a value indicating whether this node's unacknowledged rumors have used up their share. The rest is
+    /// for other origins.</summary>
     public bool IsOwnShareFull => Unconfirmed >= limit * 2 / 3;
 
     /// <summary>Gets the memory of the largest step. A group can exceed the own share by one step.</summary>
     public long StepBytes => limit / 128;
 
-    /// <summary>Gets or sets the memory of the rumors that wait for their turn, which are not part of the limit.</summary>
+    /// <summary>Gets or sets the memory of the rumors that wait for in-order delivery. It does not count toward the
+    /// limit.</summary>
     public long Waiting { get; set; }
 
-    /// <summary>Returns whether a group must abandon a gap, given the memory of what waits in it. That loses rumors, so there
-    /// is room for all that three such publishers leave unconfirmed, and light groups are spared.</summary>
+    /// <summary>Returns whether a group must abandon a gap, given the memory of its waiting rumors. That loses rumors,
+    /// so the threshold covers what three such publishers leave unacknowledged, and spares groups with little
+    /// waiting.</summary>
     public bool IsTooMuchWaiting(long bytes) => Waiting > 2 * limit && bytes * _stores.Count > limit;
 
-    /// <summary>Returns whether a store is among those from which further rumors displace some.</summary>
+    /// <summary>Returns whether further rumors are likely to cause evictions from a store.</summary>
     public bool IsPruning(RumorStore store) => _used + StepBytes > limit && store.Footprint > _largest / 2;
 
     /// <summary>Records that the <see cref="RumorStore.Footprint"/> of a store has changed.</summary>

@@ -2,14 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The rumors of one group: the names of those that this node has had, and the payloads that it retains for
-/// others.</summary>
-/// <remarks>
-/// Payloads are limited by number, bytes and age, and the oldest is removed first. The age counts from the publication.
-/// If it counted from the arrival, each starting node would keep a rumor alive for the next one. Names are kept longer:
-/// those of members always, those of other origins until none of their rumors was received or offered for
-/// <see cref="GossipSettings.OriginMemory"/>.
-/// </remarks>
+/// <summary>Stores the rumors of one group: the ids of those that this node has had, and the payloads that it retains
+/// so that other members can fetch them.</summary>
+/// <remarks>Payloads are limited by number, bytes and age, and the oldest is evicted first. The age counts from the
+/// publication. If it counted from the arrival, each starting node would keep a rumor alive for the next one. Ids
+/// are kept longer: those of members always, and those of other origins until none of their rumors was received or
+/// offered for <see cref="GossipSettings.OriginMemory"/>.</remarks>
 internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Predicate<NodeId> isClusterMember, RetentionBudget? budget = null)
 {
     private const int FreeLimit = 256;
@@ -21,15 +19,15 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     private readonly double _shareOfRumor = 1.0 / settings.RetainedRumorsLimit;
     private readonly double _shareOfByte = 1.0 / settings.RetainedBytesLimit;
 
-    /// <summary>Objects for the next rumors. Old objects that point to new ones cost the garbage collector much more
-    /// than such that are filled again.</summary>
+    /// <summary>A pool of objects for the next rumors. Reusing them costs the garbage collector much less than old
+    /// objects that point to new ones.</summary>
     private readonly Stack<StoredRun> _free = new();
 
-    /// <summary>Rumors of this node that were not removed in their turn; see <see cref="NeededAfter"/>. They are
-    /// stored one by one.</summary>
+    /// <summary>Rumors of this node that were set aside instead of evicted; see <see cref="NeededAfter"/>. Each run
+    /// has a single rumor.</summary>
     private readonly Queue<StoredRun> _needed = new();
 
-    /// <summary>The members that have left the group lately, with the time, the earliest first.</summary>
+    /// <summary>The members that have recently left the group, with the time, the earliest first.</summary>
     private readonly OrderedDictionary<NodeId, MonotonicTime> _left = [];
     private double _neededShare;
     private int _latestBytes;
@@ -37,15 +35,16 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets or sets how many rumors this node has published.</summary>
     public ulong Published { get; set; }
 
-    /// <summary>Gets or sets the number after which members may still need this node's rumors. These are displaced
-    /// last, as long as they take at most half of the room.</summary>
+    /// <summary>Gets or sets the number after which members may still need this node's rumors. These are evicted last,
+    /// as long as they take at most half of the capacity.</summary>
     public ulong NeededAfter { get; set; } = ulong.MaxValue;
 
-    /// <summary>Gets or sets the number after which this node awaits receipts for its needed rumors. The budget does not
-    /// remove those.</summary>
+    /// <summary>Gets or sets the number after which this node awaits acknowledgements. The budget does not evict those
+    /// rumors.</summary>
     public ulong AwaitedAfter { get; set; }
 
-    /// <summary>Gets or sets the test for a rumor of this node that a member is still fetching. It does not expire.</summary>
+    /// <summary>Gets or sets the test for a rumor of this node that a member is still fetching. Such a rumor does not
+    /// expire.</summary>
     public Func<ulong, MonotonicTime, bool> IsOwed { get; set; } = static (_, _) => false;
 
     /// <summary>Gets when <see cref="Expire"/> has origins to forget.</summary>
@@ -54,17 +53,19 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets the origins in the order of their first rumors.</summary>
     public IReadOnlyList<OriginLog> Origins => _origins.All;
 
-    /// <summary>Gets how far forgotten origins had counted.</summary>
+    /// <summary>Gets the last sequence numbers of forgotten origins.</summary>
     public FormerFloors FormerFloors => _origins.Former;
 
-    /// <summary>Gets or sets a value indicating whether this node has learned how far each origin had counted when it
-    /// joined; see <see cref="FloorQueries"/>.</summary>
+    /// <summary>Gets or sets a value indicating whether this node has learned each origin's sequence number at the
+    /// time of its join; see <see cref="FloorQueries"/>.</summary>
     public bool AreStartsKnown { get; set; }
 
-    /// <summary>Gets or sets the view from before a merge, while the starts of only the new members are open.</summary>
+    /// <summary>Gets or sets the view from before a cluster merge, while the new members' sequence numbers are being
+    /// queried.</summary>
     public GroupView? BeforeMerge { get; set; }
 
-    /// <summary>Gets how often rumors that this node has never had were taken for history.</summary>
+    /// <summary>Gets how often rumors that this node has never had were classified as history (published before its
+    /// join).</summary>
     public int Histories { get; private set; }
 
     /// <summary>Gets how many rumors are retained.</summary>
@@ -82,30 +83,29 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Gets a value indicating whether <see cref="Prune"/> has anything to do.</summary>
     public bool CanPrune => Count > _needed.Count || CanPruneNeeded;
 
-    /// <summary>Gets a value indicating whether all members have confirmed the oldest rumor.</summary>
+    /// <summary>Gets a value indicating whether all members have acknowledged the oldest rumor.</summary>
     public bool IsOldestConfirmed => _order.Oldest is { } oldest && oldest.Sequence <= oldest.Origin.Confirmed;
 
     /// <summary>Gets when the oldest retained rumor arrived; zero if there is none.</summary>
     public MonotonicTime OldestArrival => _order.Oldest?.Arrived ?? MonotonicTime.Zero;
 
-    /// <summary>Gets how much has been stored so far, in parts of the limits.</summary>
+    /// <summary>Gets the total ever stored, in multiples of the retention limits.</summary>
     public double Stored { get; private set; }
 
     private bool IsAtLimit =>
         Count >= settings.RetainedRumorsLimit || (Count > 0 && Bytes + _latestBytes > settings.RetainedBytesLimit);
 
-    /// <summary>Gets a value indicating whether the oldest rumor that was set aside may go. What only silent members need
-    /// keeps half of the store.</summary>
+    /// <summary>Gets a value indicating whether the oldest rumor that was set aside may be evicted. Rumors that only
+    /// silent members need may keep half of the store.</summary>
     private bool CanPruneNeeded => _needed.TryPeek(out StoredRun? oldest)
         && (oldest.Sequence <= NeededAfter || (oldest.Sequence <= AwaitedAfter && 2 * _needed.Count > Count));
 
     /// <summary>Gets the part of the limits that payloads take.</summary>
     public double ShareOf(long bytes, int rumors = 1) => double.MaxNative(rumors * _shareOfRumor, bytes * _shareOfByte);
 
-    /// <summary>Finds an origin.</summary>
     public OriginLog? FindOrigin(NodeId origin) => _origins.Find(origin);
 
-    /// <summary>Finds or adds an origin; null if it is unknown and there is no room.</summary>
+    /// <summary>Finds or adds an origin; null if it is unknown and the limit is reached.</summary>
     public OriginLog? GetOrigin(NodeId origin, MonotonicTime now)
     {
         OriginLog? log = _origins.Get(origin, now);
@@ -122,7 +122,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
         else if (log.IsFresh)
         {
-            // The count of a group that was forgotten continues: what was published before is known.
+            // The numbering continues after the group was forgotten, so this node's earlier rumors count as known.
             log.IsFresh = false;
             log.Window.RaiseFloor(Published, lost: null);
         }
@@ -146,8 +146,8 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
     }
 
-    /// <summary>Returns whether all that an origin without a start has published was meant for this node. One that was
-    /// never a member here may come from another cluster, with a history of its own.</summary>
+    /// <summary>Returns whether all rumors of a newly seen origin were meant for this node. An origin that was never a
+    /// member here may come from another cluster, with its own history.</summary>
     public bool CountsLossesOf(NodeId origin) => (AreStartsKnown ? peers.View : BeforeMerge) is { } view && WasMember(origin, view);
 
     /// <summary>Decides at the first contact with an origin from which number on its losses count.</summary>
@@ -172,8 +172,8 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         log.Window.CountLossesFrom(isKnown ? log.Window.Floor + 1 : next);
     }
 
-    /// <summary>Takes expired rumors for history if their origin has left before this node's time. Its start may have come from
-    /// a member that was joining, too, and whose digest showed only the oldest rumors.</summary>
+    /// <summary>Classifies expired rumors as history if their origin left before this node joined. The first digest may
+    /// have come from a member that was also joining, and have shown only the oldest rumors.</summary>
     public void ExtendHistory(OriginLog log, ulong lastExpired)
     {
         // A gap beyond the window stems from a burst, which may be recent.
@@ -185,7 +185,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
     }
 
-    /// <summary>Takes all rumors of an origin for history that has left, and of which nothing is retained.</summary>
+    /// <summary>Classifies all rumors of a departed origin as history, when none of them is retained.</summary>
     public void AddFormer(NodeId origin, ulong floor)
     {
         ulong known = FormerFloors.Of(origin);
@@ -205,7 +205,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Finds a retained rumor.</summary>
     public RunPart? Find(NodeId origin, ulong sequence) => FindOrigin(origin)?.Find(sequence);
 
-    /// <summary>Adds as many of the first rumors as fit one entry, at least one. Then removes the oldest rumors beyond a
+    /// <summary>Adds as many leading rumors as fit into one entry, at least one. Then evicts the oldest rumors beyond a
     /// limit, which may include new ones.</summary>
     /// <param name="rumors">The rumors.</param>
     /// <param name="origin">Their origin.</param>
@@ -292,8 +292,8 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
     }
 
-    /// <summary>Removes every payload, and keeps the names. What origins publish before their next rumor arrives does
-    /// not count as lost.</summary>
+    /// <summary>Removes every payload, and keeps the ids. What origins publish before their next rumor arrives does not
+    /// count as lost.</summary>
     public void Clear()
     {
         while (Count > 0)
@@ -369,7 +369,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     private void SetOldestAside()
     {
-        // The run keeps its place if the queue cannot grow.
+        // Enqueue first, so that the run stays in the order if the queue cannot grow.
         _needed.Enqueue(_order.Oldest!);
         StoredRun run = _order.TakeOldest();
         _neededShare += ShareOf(run.BytesOf(run.Sequence, 1));

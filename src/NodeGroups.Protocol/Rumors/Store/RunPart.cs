@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>One rumor of a <see cref="StoredRun"/>, or consecutive ones. Valid until the store changes.</summary>
+/// <summary>Refers to one or more consecutive rumors within a <see cref="StoredRun"/>. It is valid only until the
+/// store changes.</summary>
 /// <param name="Run">The run.</param>
 /// <param name="Sequence">The number of the first rumor.</param>
 /// <param name="Count">The number of rumors.</param>
@@ -12,7 +13,7 @@ internal readonly record struct RunPart(StoredRun Run, ulong Sequence, int Count
     /// <summary>Gets the number of the last rumor.</summary>
     public ulong Last => Sequence + (ulong)Count - 1;
 
-    /// <summary>Gets the payload of the first rumor, in memory that is used again later.</summary>
+    /// <summary>Gets the payload of the first rumor, in memory that will be reused.</summary>
     public ReadOnlyMemory<byte> Payload => Run.PayloadOf(Sequence);
 
     /// <summary>Gets the size of all payloads.</summary>
@@ -36,7 +37,8 @@ internal readonly record struct RunPart(StoredRun Run, ulong Sequence, int Count
         }
     }
 
-    /// <summary>Compares the payloads with those at the start of a <see cref="RumorRun"/>, and removes these.</summary>
+    /// <summary>Compares the payloads with those at the start of a <see cref="RumorRun"/>, and advances the span
+    /// past them.</summary>
     /// <returns>The number of payloads that differ.</returns>
     public int Compare(ref ReadOnlySpan<byte> payloads)
     {
@@ -57,7 +59,7 @@ internal readonly record struct RunPart(StoredRun Run, ulong Sequence, int Count
 
     /// <summary>Creates the message of the first rumor for other members.</summary>
     /// <param name="group">The group.</param>
-    /// <param name="payload">The payload in memory that is not used again.</param>
+    /// <param name="payload">The payload, in memory that will not be reused.</param>
     public RumorMessage CreateOutgoing(GroupName group, ReadOnlyMemory<byte> payload) =>
         new(group, Run.Origin.Origin, Sequence, Run.Hops + 1, Run.Kind, Run.Topic, payload, Run.Route);
 }

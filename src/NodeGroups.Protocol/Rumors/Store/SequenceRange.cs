@@ -1,6 +1,6 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Consecutive numbers of one origin's rumors.</summary>
+/// <summary>An inclusive range of sequence numbers of one origin's rumors.</summary>
 internal readonly record struct SequenceRange(ulong First, ulong Last)
 {
     public ulong Count => Last - First + 1;

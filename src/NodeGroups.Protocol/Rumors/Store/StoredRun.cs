@@ -3,9 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>A retained rumor, or consecutive ones that have arrived together and differ only in their
-/// payloads.</summary>
-/// <remarks>A <see cref="RumorStore"/> uses its objects again. So do not keep one: find it by an id.</remarks>
+/// <summary>An entry of the <see cref="RumorStore"/>: one retained rumor, or consecutive rumors that arrived
+/// together and differ only in their payloads.</summary>
+/// <remarks>The store reuses these objects. Do not keep a reference: look the rumor up by its id.</remarks>
 internal sealed class StoredRun
 {
     /// <summary>The bytes of each entry in the table of ends.</summary>
@@ -19,7 +19,7 @@ internal sealed class StoredRun
     private ulong _state;
     private ulong[]? _states;
 
-    /// <summary>Gets the rumors of the same origin.</summary>
+    /// <summary>Gets the log of the origin.</summary>
     public OriginLog Origin { get; private set; } = null!;
 
     /// <summary>Gets the number of the first rumor that is still retained.</summary>
@@ -53,8 +53,8 @@ internal sealed class StoredRun
     /// origin.</summary>
     public long Born { get; private set; }
 
-    /// <summary>Gets or sets the part of their age that is only an upper limit, because they may have waited for a paused
-    /// process.</summary>
+    /// <summary>Gets or sets the part of the age that is only an upper bound, because the rumors may have been queued
+    /// while this process was paused.</summary>
     public TimeSpan GuessedAge { get; set; }
 
     /// <summary>Gets or sets a value indicating whether this node has sent one to a member.</summary>
@@ -69,7 +69,8 @@ internal sealed class StoredRun
     /// <summary>Gets a value indicating whether the strategy has stored something with one of the rumors.</summary>
     public bool HasStates => _state != 0 || _states.AsSpan().ContainsAnyExcept(0UL);
 
-    /// <summary>Begins to stand for the rumors from a number on, which are otherwise like a message.</summary>
+    /// <summary>Initializes this object for rumors that start at a sequence number, and copies their other fields from
+    /// a message.</summary>
     public void Set(RumorMessage message, ulong sequence, OriginLog origin, TimeSpan age, MonotonicTime arrived)
     {
         IsSent = false;
@@ -85,18 +86,17 @@ internal sealed class StoredRun
         Born = arrived.Ticks - age.Ticks;
     }
 
-    /// <summary>Sets the payloads.</summary>
     public void SetPayloads(int count, ReadOnlyMemory<byte> bytes, RetainedBytes.Block? block) =>
         (_stored, _removed, _bytes, Block) = (count, 0, bytes, block);
 
-    /// <summary>Ends to retain the first rumors.</summary>
+    /// <summary>Stops retaining the first rumors.</summary>
     public void RemoveFirst(int count)
     {
         _removed += count;
         Sequence += (ulong)count;
     }
 
-    /// <summary>Ends to stand for rumors, and releases the payloads.</summary>
+    /// <summary>Resets this object for reuse, and drops its references to the payloads.</summary>
     public void Clear()
     {
         Next = null;
@@ -112,11 +112,12 @@ internal sealed class StoredRun
     /// <summary>Resets the strategy's state of every rumor.</summary>
     public void ClearStates() => (_state, _states) = (0, null);
 
-    /// <summary>Gets the application's bytes of a rumor, in memory that is used again later.</summary>
+    /// <summary>Gets the application's bytes of a rumor, in memory that will be reused.</summary>
     public ReadOnlyMemory<byte> PayloadOf(ulong sequence) =>
         IsSingle ? _bytes : PayloadsOf(sequence, 1)[RumorRun.LengthBytes..];
 
-    /// <summary>Gets payloads as in a <see cref="RumorRun"/>. Not if <see cref="IsSingle"/>.</summary>
+    /// <summary>Gets payloads in the format of a <see cref="RumorRun"/>. It must not be called if
+    /// <see cref="IsSingle"/> is true.</summary>
     public ReadOnlyMemory<byte> PayloadsOf(ulong sequence, int count)
     {
         ReadOnlySpan<ushort> ends = MemoryMarshal.Cast<byte, ushort>(_bytes.Span[^(_stored * EndBytes)..]);
@@ -143,7 +144,8 @@ internal sealed class StoredRun
     /// <summary>Gets the time since their publication.</summary>
     public TimeSpan AgeAt(MonotonicTime now) => new(now.Ticks - Born);
 
-    /// <summary>Gets the age that members are told. With a guess in it, they could take a new rumor for history.</summary>
+    /// <summary>Gets the age that is sent to members. It excludes <see cref="GuessedAge"/>, which could make them
+    /// treat a new rumor as history.</summary>
     public TimeSpan KnownAgeAt(MonotonicTime now) => AgeAt(now) - GuessedAge;
 
     private int IndexOf(ulong sequence) => (int)(long)(sequence - Sequence) + _removed;

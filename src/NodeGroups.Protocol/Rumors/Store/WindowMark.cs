@@ -1,6 +1,6 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The result of <see cref="OriginWindow.Mark"/>.</summary>
+/// <summary>The result of recording a rumor's sequence number with <see cref="OriginWindow.Mark"/>.</summary>
 internal enum WindowMark
 {
     /// <summary>The sequence is new.</summary>

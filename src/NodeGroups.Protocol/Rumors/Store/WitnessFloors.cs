@@ -2,11 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The floor of one origin that each <see cref="Witness"/> has shown.</summary>
+/// <summary>Holds, for one origin, the low watermark that each <see cref="Witness"/> has reported: the number up to
+/// which the witness has received or abandoned all rumors.</summary>
 [InlineArray(Count)]
 internal struct WitnessFloors
 {
-    /// <summary>The number of witnesses. With one, a loss would pass along a ring; with two, along a tree.</summary>
+    /// <summary>The number of witnesses. With one, the report of a loss would spread along a ring; with two, it spreads
+    /// along a tree.</summary>
     public const int Count = 2;
 
     private ulong _first;
