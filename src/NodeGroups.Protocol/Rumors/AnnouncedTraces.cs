@@ -2,11 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The traces that have arrived ahead of their rumors.</summary>
+/// <summary>Keeps the distributed tracing contexts that arrive in separate messages just before their rumors, until
+/// those rumors arrive.</summary>
 internal sealed class AnnouncedTraces(RumorStore store)
 {
-    /// <summary>A rumor follows its trace at once, so there is about one for each member that is sending. Beyond that, a
-    /// rumor only loses its trace.</summary>
+    /// <summary>A rumor follows its trace at once, so about one trace is pending for each sending member. Beyond the
+    /// limit, a rumor only loses its trace.</summary>
     private const int Limit = 64;
 
     private readonly List<RumorTrace> _traces = [];
@@ -26,10 +27,11 @@ internal sealed class AnnouncedTraces(RumorStore store)
         _traces.Add(trace);
     }
 
-    /// <summary>Takes the trace of the first of some rumors.</summary>
+    /// <summary>Returns the trace context of the first of some consecutive rumors.</summary>
     /// <param name="origin">Their origin.</param>
     /// <param name="first">The number of the first one.</param>
-    /// <param name="count">Their number. It is lowered to those that are alike: with one trace, or without any.</param>
+    /// <param name="count">Their number. It is reduced to the leading rumors that share one trace, or have
+    /// none.</param>
     /// <returns>The trace context; null for none.</returns>
     public string? Take(NodeId origin, ulong first, ref int count)
     {

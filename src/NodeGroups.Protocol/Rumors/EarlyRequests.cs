@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Keeps the requests for receipts and chunks that arrive before their sender is in the view. A joining
-/// node's first requests can overtake the update that announces it, and only a timer would repeat them.</summary>
+/// <summary>Keeps the requests for acknowledgements and chunks that arrive before their sender is in the view. A
+/// joining node's first requests can overtake the update that announces it, and only a timer would repeat
+/// them.</summary>
 internal sealed class EarlyRequests
 {
     private const int Limit = 256;
@@ -13,7 +14,7 @@ internal sealed class EarlyRequests
 
     private readonly List<(Peer From, GossipEnvelope Request, MonotonicTime At)> _requests = [];
 
-    /// <summary>Keeps a request, if there is room.</summary>
+    /// <summary>Keeps a request, unless the limit is reached.</summary>
     public void Add(in Peer from, GossipEnvelope request, MonotonicTime now)
     {
         RemoveOld(now);
@@ -23,7 +24,7 @@ internal sealed class EarlyRequests
         }
     }
 
-    /// <summary>Removes and returns the requests of those that are members by now.</summary>
+    /// <summary>Removes and returns the requests whose senders have become members.</summary>
     public List<(Peer From, GossipEnvelope Request, MonotonicTime At)> Take(GroupPeers peers, MonotonicTime now)
     {
         RemoveOld(now);

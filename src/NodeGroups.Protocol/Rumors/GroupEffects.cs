@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The effects of one group, counted: messages to members, deliveries and notices.</summary>
+/// <summary>Carries out and counts the outputs of gossip in one group: messages to members, deliveries to the
+/// application, and diagnostics.</summary>
 /// <remarks>An old rumor's age precedes its payload, so that receivers retain it no longer than others do.</remarks>
 internal sealed class GroupEffects(
     GroupPeers peers, GossipSettings settings, NodeCounters counters, IEffects effects, Outbox outbox)
@@ -10,8 +11,9 @@ internal sealed class GroupEffects(
     /// <summary>A rumor younger than this part of the retention is sent without its age, to save a message.</summary>
     private const int YoungShare = 256;
 
-    /// <summary>From this number of payloads within <see cref="s_streamSpan"/> on, runs are worth repeated
-    /// queries. The first one follows the first payload: in a burst, its answer would come too late.</summary>
+    /// <summary>From this many payloads within <see cref="s_streamSpan"/> on, capability queries are repeated,
+    /// because runs would pay off. The first query follows the first payload, because in a burst a later reply
+    /// would come too late.</summary>
     private const int StreamPayloads = 16;
     private const int QueryDoublings = 10;
     private static readonly TimeSpan s_streamSpan = TimeSpan.FromMilliseconds(10);
@@ -37,7 +39,8 @@ internal sealed class GroupEffects(
         outbox.Send(to, message);
     }
 
-    /// <summary>Asks a member whether it knows runs and receipts, ever less often.</summary>
+    /// <summary>Sends a capability query, with exponential backoff, to learn whether a member supports runs and
+    /// acknowledgements.</summary>
     public void QueryStreams(int member, MonotonicTime now)
     {
         ref StreamPeer peer = ref peers.Members.StreamOf(member);
@@ -98,11 +101,12 @@ internal sealed class GroupEffects(
         }
     }
 
-    /// <summary>Remembers the rumor that has just been stored: it is sent on with the same payload.</summary>
+    /// <summary>Remembers the rumor that has just been stored, so that forwarding it needs no copy of the
+    /// payload.</summary>
     public void OnStored(RumorMessage rumor) => _newest = rumor;
 
-    /// <summary>Delivers another node's rumors. What is not newer than a rumor of the history is history, whatever is
-    /// known of its own age.</summary>
+    /// <summary>Delivers another node's rumors. Rumors up to one that predates the application are marked as history,
+    /// whatever their own stated age.</summary>
     public void Deliver(OriginLog log, in RumorSlice rumors)
     {
         if (rumors.Last > log.BeforeApplication)
@@ -193,12 +197,13 @@ internal sealed class GroupEffects(
         Send(member, message);
         if (!outbox.IsEmpty)
         {
-            // In a run that waits already, the rumors would overtake it.
+            // Start a new run. In a run that is already buffered, the rumors would overtake this message.
             peers.Members.StreamOf(member).OutboxPlace = -1;
         }
     }
 
-    /// <summary>Returns the message for other members: one instance while a rumor is sent to several.</summary>
+    /// <summary>Returns the outgoing message for a rumor. The instance is reused while the rumor is sent to several
+    /// members.</summary>
     private RumorMessage ToMessage(in RunPart rumor, MonotonicTime now)
     {
         if (IsOf(_latest, rumor) && _latest!.Route == rumor.Run.Route)

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The members of one group in this node's present view.</summary>
+/// <summary>Holds this node's current view of one group for gossip, and remembers which members were declared
+/// dead.</summary>
 internal sealed class GroupPeers(GroupName group, NodeId self)
 {
     private const int FailedLimit = 4096;
@@ -11,13 +12,10 @@ internal sealed class GroupPeers(GroupName group, NodeId self)
     private GossipMembers? _members;
     private GossipMembers? _former;
 
-    /// <summary>Gets the group's name.</summary>
     public GroupName Group => group;
 
-    /// <summary>Gets this node.</summary>
     public NodeId Self => self;
 
-    /// <summary>Gets the view.</summary>
     public GroupView View { get; private set; } = new(group, 0, []);
 
     /// <summary>Gets a value indicating whether this node is a member.</summary>
@@ -42,10 +40,11 @@ internal sealed class GroupPeers(GroupName group, NodeId self)
         }
     }
 
-    /// <summary>Finds another member; negative if the node is none.</summary>
+    /// <summary>Returns the index of another member; negative for this node or a non-member.</summary>
     public int Find(NodeId peer) => peer == self ? -1 : Members.IndexOf(peer);
 
-    /// <summary>Returns whether a node was a member that was declared dead. It may only have been cut off.</summary>
+    /// <summary>Returns whether a node was a member that was declared dead. It may only have been
+    /// partitioned.</summary>
     public bool HasFailed(NodeId node) => _failed.Contains(node);
 
     /// <summary>Remembers members that were declared dead, up to a limit.</summary>

@@ -2,18 +2,21 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Notices when the history of a group, whose loss does not count, may lack rumors that are younger than the
-/// application. That happens after a long warm-up, and after a merge.</summary>
-/// <remarks>Members drop the oldest rumors first, so nothing younger is gone if one that is older than the application has
-/// come. Otherwise, half of the retention counts as too much, because fetching takes time, too.</remarks>
+/// <summary>Warns when this node may have missed rumors that were published after the application started, but before
+/// the node joined the group.</summary>
+/// <remarks>Such rumors count as history, so their loss is not reported otherwise. This happens after a long warm-up,
+/// and after a merge. Members evict the oldest rumors first, so nothing is missing if a rumor older than the
+/// application has arrived. Otherwise the warning starts at half of the retention, because fetching takes time,
+/// too.</remarks>
 internal sealed class HistoryWatch(GroupScope group)
 {
     private int _seenHistories;
 
-    /// <summary>Until when a store that fills may owe that to the history.</summary>
+    /// <summary>Until when a filling store may be due to fetched history.</summary>
     private MonotonicTime _fetchingUntil;
 
-    /// <summary>Warns of history that the latest message has revealed, or that has filled the store meanwhile.</summary>
+    /// <summary>Warns if the latest message has revealed history, or if history has filled the store
+    /// meanwhile.</summary>
     public void Check(MonotonicTime now)
     {
         RumorStore store = group.Store;

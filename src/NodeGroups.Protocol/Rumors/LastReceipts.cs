@@ -2,16 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Decides when a node that is about to leave a group is no longer needed for what it has published. Only the
-/// origin keeps a rumor until each member has it, so it has to stay that long.</summary>
-/// <remarks>No fixed time suits every size and link, so the wait lasts as long as members advance.</remarks>
+/// <summary>Delays a node's departure from a group until the members have acknowledged the rumors that it has
+/// published. Only the origin retains a rumor until every member has it.</summary>
+/// <remarks>No fixed timeout suits every size and link, so the wait lasts as long as members make progress.</remarks>
 internal sealed class LastReceipts(GroupScope group, UnconfirmedSteps steps, KeptPayloads payloads)
 {
     private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(4);
 
     private readonly List<long> _tokens = [];
 
-    /// <summary>The last rumor before the wait. Later ones do not extend it, as they may never end.</summary>
+    /// <summary>The last rumor published before the wait. Later rumors do not extend the wait, because they may never
+    /// end.</summary>
     private ulong _last;
     private MonotonicTime _end;
     private bool _isFinal;
@@ -61,9 +62,9 @@ internal sealed class LastReceipts(GroupScope group, UnconfirmedSteps steps, Kep
         Next = MonotonicTime.Never;
     }
 
-    /// <summary>Extends the wait for members that advance.</summary>
-    /// <returns>Whether a member lacks rumors that no other has confirmed either. Then its silence does not excuse it:
-    /// behind a slow upload, all members seem silent, and may be suspected.</returns>
+    /// <summary>Extends the wait for members that make progress.</summary>
+    /// <returns>Whether a member lacks rumors that no member has acknowledged. Silent members must then be awaited,
+    /// too: behind a slow upload, all members seem silent, and may be suspected.</returns>
     private bool ReviewMembers()
     {
         if (group.Store.FindOrigin(group.Peers.Self) is not { RetainedCount: > 0 })

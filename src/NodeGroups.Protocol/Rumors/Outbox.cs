@@ -3,10 +3,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Gathers the gossip of several inputs, so that consecutive rumors for a member become one run.</summary>
+/// <summary>Buffers outgoing gossip across several inputs of the state machine, so that consecutive rumors for a member
+/// are sent as one batch (a run).</summary>
 /// <remarks>Each payload is copied here once, and a member's run is a range of these bytes. Other messages wait behind
-/// the rumors: an announcement or digest that overtook them would cause requests.</remarks>
-/// <param name="limit">The most bytes that gather; 0 for none.</param>
+/// the rumors, because an announcement or digest that overtook them would cause requests.</remarks>
+/// <param name="limit">The most bytes to buffer; 0 disables buffering.</param>
 /// <param name="effects">Sends the messages.</param>
 internal sealed class Outbox(int limit, IEffects effects)
 {
@@ -48,20 +49,22 @@ internal sealed class Outbox(int limit, IEffects effects)
         }
     }
 
-    /// <summary>Adds rumors that it <see cref="Takes"/>, to the member's run if they continue that.</summary>
+    /// <summary>Adds rumors that <see cref="Takes"/> accepts. They extend the member's run if they continue
+    /// it.</summary>
     /// <param name="to">The member.</param>
-    /// <param name="place">The member's latest place here; negative to start a new run.</param>
+    /// <param name="place">The index of the member's latest entry; negative to start a new run.</param>
     /// <param name="group">The group.</param>
     /// <param name="rumors">The rumors.</param>
     public void Add(in Peer to, ref int place, GroupName group, in RunPart rumors) =>
         Add(to, all: null, ref place, group, rumors);
 
-    /// <summary>Lets the ages of rumors that were just added go ahead of their run, in one message for all of it.</summary>
-    /// <param name="place">The run's place here.</param>
+    /// <summary>Adds the ages of rumors that were just added. The ages of a whole run are sent together before
+    /// it.</summary>
+    /// <param name="place">The index of the run's entry.</param>
     /// <param name="ages">The ages.</param>
     public void AddAges(int place, IEnumerable<RumorAge> ages) => (CollectionsMarshal.AsSpan(_entries)[place].Ages ??= []).AddRange(ages);
 
-    /// <summary>Adds rumors that it <see cref="Takes"/> for all other members.</summary>
+    /// <summary>Adds rumors that <see cref="Takes"/> accepts, for all other members.</summary>
     public void AddForAll(GossipMembers members, GroupName group, in RunPart rumors) =>
         Add(to: default, members, ref _placeOfAll, group, rumors);
 
@@ -217,12 +220,13 @@ internal sealed class Outbox(int limit, IEffects effects)
         return entry.Count == 1 ? first : new RumorRun(first, entry.Count, payloads);
     }
 
-    /// <summary>A message; or, with a count, rumors that are like that message.</summary>
+    /// <summary>A buffered message or, if the count is positive, a run of rumors that share the header of that
+    /// message.</summary>
     private struct Entry
     {
         public Peer To;
 
-        /// <summary>The receivers, if all other members are.</summary>
+        /// <summary>The members, if the entry goes to all of them except this node.</summary>
         public GossipMembers? All;
         public GossipEnvelope Message;
         public string? Trace;

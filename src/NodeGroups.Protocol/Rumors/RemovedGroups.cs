@@ -2,14 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The groups that this node has left: the latest ones complete, and the publication counts of the
-/// others.</summary>
-/// <remarks>
-/// A group is kept for <see cref="GossipSettings.OriginMemory"/>, so that a node that returns recognizes rumors.
-/// Without its count, the node would reuse names of its rumors. Counts are kept six times as long, as others may
-/// remember them. After that, and beyond 65,536 counts, a count starts at the next multiple of 2^32 above the
-/// highest forgotten one. Receivers recognize such a start, and do not take the numbers below it for lost.
-/// </remarks>
+/// <summary>Remembers the groups that this node has left, so that after a return it neither delivers rumors twice nor
+/// reuses sequence numbers.</summary>
+/// <remarks>A group is kept whole for <see cref="GossipSettings.OriginMemory"/>. Its publication count is then kept
+/// six times as long, because other nodes may remember the numbers. After that, or beyond 65,536 counts, numbering
+/// starts at the next multiple of 2^32 above the highest forgotten count. Receivers recognize such a start, and do
+/// not report the numbers below it as lost.</remarks>
 internal sealed class RemovedGroups(GossipSettings settings)
 {
     private const int CountLimit = 65_536;
@@ -66,6 +64,7 @@ internal sealed class RemovedGroups(GossipSettings settings)
         : _highest == 0 ? 0
         : BaseOf(_highest) + BaseDistance;
 
-    /// <summary>Gets the count with which an origin has started that has reached a number.</summary>
+    /// <summary>Gets the multiple of 2^32 after which the numbering that contains a sequence number has
+    /// started.</summary>
     public static ulong BaseOf(ulong sequence) => (sequence - 1) & ~(BaseDistance - 1);
 }

@@ -3,8 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Gives <c>auto</c> the present conditions, and counts and reports the routes that it chooses.</summary>
-/// <remarks>A plan predicts nothing until its figures are read.</remarks>
+/// <summary>Supplies the strategy <c>auto</c> with the current network conditions, and counts and reports the routes
+/// that it chooses.</summary>
+/// <remarks>Creating a plan is cheap, because its predictions are computed only when they are read.</remarks>
 internal sealed class RouteReporter(
     GroupPeers peers, GossipSettings settings, GossipDelays delays, NodeCounters counters, IEffects effects)
 {

@@ -2,9 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Consecutive rumors of one received message. A single rumor is a run of one, so both take the same
-/// path.</summary>
-/// <remarks>The payloads of a <see cref="RumorRun"/> belong to its frame. Use <see cref="Copy"/> to keep them.</remarks>
+/// <summary>One or more consecutive rumors of a received message. It lets a single rumor and a batch (a run) take the
+/// same code path.</summary>
+/// <remarks>The payloads of a <see cref="RumorRun"/> belong to its frame. Use <see cref="Copy"/> to keep
+/// them.</remarks>
 internal readonly struct RumorSlice
 {
     /// <summary>Creates the slice of a single rumor, which must own its payload.</summary>
@@ -39,10 +40,10 @@ internal readonly struct RumorSlice
         return (new RumorSlice(start), new RumorSlice(after!));
     }
 
-    /// <summary>Returns the same rumors with another description.</summary>
+    /// <summary>Returns the same rumors with another header.</summary>
     public RumorSlice With(RumorMessage first) => Run is null ? new RumorSlice(first) : new RumorSlice(Run with { First = first });
 
-    /// <summary>Returns the same rumors in memory that is not used again.</summary>
+    /// <summary>Returns the same rumors in memory that will not be reused.</summary>
     public RumorSlice Copy() => Run is null ? this : new RumorSlice(Run with { Payloads = Run.Payloads.ToArray() });
 
     /// <summary>Counts the rumors whose payloads differ from the retained ones with the same numbers.</summary>

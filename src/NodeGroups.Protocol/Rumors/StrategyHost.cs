@@ -2,12 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Runs a group's strategy. What it throws is reported and skipped.</summary>
+/// <summary>Calls a group's gossip strategy. It catches and reports the strategy's exceptions, so that they do not stop
+/// the node.</summary>
 internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
 {
     private IGossipStrategy _strategy = null!;
 
-    /// <summary>Gets the group's options.</summary>
     public GroupGossipOptions Options => context.Options;
 
     /// <summary>Gets whether the strategy is an <see cref="IRepeatsCopies"/>.</summary>
@@ -40,10 +40,10 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
     /// <summary>Discards the strategy's state.</summary>
     public void Stop() => context.Reset(context.Options);
 
-    /// <summary>Passes on a rumor that is new here.</summary>
+    /// <summary>Notifies the strategy of a new rumor.</summary>
     /// <param name="rumor">The rumor.</param>
     /// <param name="now">The time.</param>
-    /// <param name="count">The number of rumors that it stands for, as the last of them.</param>
+    /// <param name="count">The number of consecutive rumors that it represents, of which it is the last.</param>
     /// <remarks>This and <see cref="OnMessage"/> run for each copy of a rumor, too often for a delegate.</remarks>
     public void OnRumor(in RumorHeader rumor, MonotonicTime now, int count = 1)
     {
@@ -60,7 +60,7 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         context.End();
     }
 
-    /// <summary>Passes on consecutive rumors that are new here; see <see cref="IRunAware"/>.</summary>
+    /// <summary>Notifies the strategy of consecutive new rumors; see <see cref="IRunAware"/>.</summary>
     /// <param name="first">The first rumor, without the size of its payload.</param>
     /// <param name="stored">All of them.</param>
     /// <param name="now">The time.</param>
@@ -74,7 +74,7 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         }
     }
 
-    /// <summary>Passes on consecutive rumors that were known; see <see cref="IRunAware"/>.</summary>
+    /// <summary>Notifies the strategy of consecutive duplicates; see <see cref="IRunAware"/>.</summary>
     /// <param name="first">The first rumor.</param>
     /// <param name="count">The number of rumors.</param>
     /// <param name="hasStates">Whether the strategy may have stored something with one of them.</param>
@@ -89,7 +89,6 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
         }
     }
 
-    /// <summary>Passes on a message.</summary>
     public void OnMessage(NodeId from, in GossipMessage message, MonotonicTime now)
     {
         try
@@ -108,7 +107,6 @@ internal sealed class StrategyHost(GossipContext context, GroupEffects effects)
     public void OnFirstView(GroupView view, MonotonicTime now) =>
         OnViewChanged(new GroupViewChange(view, view.Members, [], []), now);
 
-    /// <summary>Passes on a change of the view.</summary>
     public void OnViewChanged(GroupViewChange change, MonotonicTime now) =>
         Run(static (strategy, change, context) => strategy.OnViewChanged(change, context), change, now);
 

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The timers of a strategy. Those with the same time run in the order in which they were set.</summary>
+/// <summary>The timers that a gossip strategy has set. Timers with the same due time run in the order in which they
+/// were set.</summary>
 internal sealed class TimerQueue
 {
     /// <summary>The largest number of timers.</summary>
@@ -11,7 +12,6 @@ internal sealed class TimerQueue
     private readonly PriorityQueue<RumorId, (long Ticks, ulong Order)> _queue = new();
     private ulong _order;
 
-    /// <summary>Gets the number of timers.</summary>
     public int Count => _queue.Count;
 
     /// <summary>Gets the time of the first timer.</summary>
@@ -39,6 +39,5 @@ internal sealed class TimerQueue
         return Next <= now && _queue.TryDequeue(out rumor, out _);
     }
 
-    /// <summary>Removes every timer.</summary>
     public void Clear() => _queue.Clear();
 }
