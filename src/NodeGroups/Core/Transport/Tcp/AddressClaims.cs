@@ -3,10 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Checks nodes that advertise the address of another running node: the one that answers there is
-/// right.</summary>
-/// <remarks>A dial of the address proves the claim. There is one at a time for each address, and its result counts for
-/// a second, so that many claims do not cause many dials.</remarks>
+/// <summary>Decides which node owns an address when a connecting node advertises the address of another running
+/// node.</summary>
+/// <remarks>This node dials the address, and the node that responds there is the owner. Only one dial per address runs
+/// at a time, and its result is cached for a second, so that many claims do not cause many dials.</remarks>
 internal sealed class AddressClaims(TcpTransport transport, TcpDialer dialer, Func<NodeAddress, NodeId, bool>? isTaken)
 {
     private const int KeptMilliseconds = 1000;
@@ -14,8 +14,8 @@ internal sealed class AddressClaims(TcpTransport transport, TcpDialer dialer, Fu
     private readonly ConcurrentDictionary<NodeAddress, Answer> _answers = new();
 
     /// <summary>Checks the address that a node advertises.</summary>
-    /// <returns>Whether a dial has shown that the node answers there. False if no other node is known there.</returns>
-    /// <exception cref="HandshakeException">Another node answers there, or none.</exception>
+    /// <returns>True if a dial has verified the claim. False if no other node is known at the address.</returns>
+    /// <exception cref="HandshakeException">Another node responds at the address, or none does.</exception>
     public async Task<bool> CheckAsync(Peer claimant, CancellationToken cancellationToken)
     {
         NodeId connected = transport.Peers.Find(claimant.Address)?.ConnectedId ?? NodeId.None;
@@ -45,8 +45,9 @@ internal sealed class AddressClaims(TcpTransport transport, TcpDialer dialer, Fu
     public async Task<bool> IsReachableAsync(Peer member) =>
         await QueryAsync(member.Address).ConfigureAwait(false) is not { } answering || answering == member.Id;
 
-    /// <summary>Finds out which node answers at an address.</summary>
-    /// <returns>The node, or none; null if the dial was not possible.</returns>
+    /// <summary>Dials an address to identify the node that listens there.</summary>
+    /// <returns>The node's id, or <see cref="NodeId.None"/> if no node responds; null if the dial was not
+    /// possible.</returns>
     public Task<NodeId?> QueryAsync(NodeAddress address)
     {
         long now = transport.Now;

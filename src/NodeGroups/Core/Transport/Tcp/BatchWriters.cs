@@ -1,10 +1,9 @@
 namespace NodeGroups.Transport;
 
-/// <summary>The writers that start at the end of a batch of the node's loop. Only the loop uses it.</summary>
-/// <remarks>
-/// A single frame, or a few small ones, are written on the loop's thread: another thread would cost more, and the socket
-/// never blocks. With more, the loop continues while other threads write.
-/// </remarks>
+/// <summary>Defers the start of connection writers until the node's loop ends its batch, so that the batch's frames
+/// share writes. Only the node's loop may use it.</summary>
+/// <remarks>A single frame, or a few small frames, are written on the loop's thread: a thread switch would cost more,
+/// and the socket never blocks. Larger batches are written on the thread pool.</remarks>
 internal sealed class BatchWriters
 {
     private const int FewFrames = 8;
@@ -24,7 +23,6 @@ internal sealed class BatchWriters
     /// <summary>Adds a writer that has been activated.</summary>
     public void Add(TcpConnection writer) => _writers.Add(writer);
 
-    /// <summary>Starts the writers.</summary>
     public void Start()
     {
         bool writesHere = _frames == 1 || (_frames <= FewFrames && _bytes <= FewBytes);

@@ -3,14 +3,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Closes connections that are idle or spare, make no progress or break the rules of frames.</summary>
+/// <summary>Periodically closes TCP connections that are idle, redundant or stalled, or that use outdated credentials.
+/// It also removes unused peers and reports invalid frame lengths.</summary>
 internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
 {
-    /// <summary>A connection that another one has replaced ends by itself much sooner, when all its frames have
-    /// arrived.</summary>
+    /// <summary>The age below which a surplus connection is left alone. A replaced connection closes by itself much
+    /// sooner, once its frames have arrived.</summary>
     private const int SurplusMilliseconds = 2000;
 
-    /// <summary>Less than the usual pause between two contacts with a seed node.</summary>
+    /// <summary>How often aliases expire. This is less than the usual interval between two contacts with a seed
+    /// node.</summary>
     private const int AliasMilliseconds = 5000;
 
     private readonly RateLimitedLog _log = transport.CreateLog("invalid frames");
@@ -88,14 +90,14 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
         }
     }
 
-    /// <summary>Ends what a node has beyond its number of connections: first in order, then by force.</summary>
+    /// <summary>Closes the connections that exceed the limit per node: first gracefully, then by force.</summary>
     private void EndSurplus(long now)
     {
         foreach (TcpConnection connection in transport.Connections.FindSurplus())
         {
             if (now - connection.Opened <= SurplusMilliseconds)
             {
-                // Frames may be on their way.
+                // Frames may still be in flight.
             }
             else if (!connection.Draining)
             {
@@ -125,8 +127,8 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
         }
     }
 
-    /// <summary>Ends connections that were made with a key or certificate of the past, in order and a few at a time:
-    /// new ones cost some milliseconds each. What waits is written before.</summary>
+    /// <summary>Gracefully closes connections that were made with an outdated key or certificate. It closes only a few
+    /// at a time, because each new connection costs some milliseconds.</summary>
     private void EndOutdated()
     {
         if (transport.Credentials is not { } store)
@@ -165,15 +167,15 @@ internal sealed class ConnectionWatch(TcpTransport transport) : IDisposable
         }
     }
 
-    /// <summary>Breaks a connection because of a frame that does not arrive, or so slowly that its memory is missing
-    /// elsewhere.</summary>
+    /// <summary>Aborts a connection whose unfinished frame has stalled, or arrives so slowly that it holds memory that
+    /// other connections need.</summary>
     private void Break(TcpConnection connection, bool isSlow)
     {
         transport.Counters.Failed(TransportFailureReason.StalledFrame);
         double seconds = _patience / 1000;
         if (!_log.TryAcquire())
         {
-            // The limit of log lines is reached; the counter above has it.
+            // The log entry is suppressed, but the failure was counted above.
         }
         else if (isSlow)
         {

@@ -4,7 +4,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Counts and logs failed dials, and finds the signal for each.</summary>
+/// <summary>Counts and logs failed dials, and maps each exception to a <see cref="PeerSignal"/> and a readable
+/// reason.</summary>
 internal sealed class DialFailures(TcpTransport transport)
 {
     private readonly RateLimitedLog _log = transport.CreateLog("failed connection attempts");
@@ -13,8 +14,8 @@ internal sealed class DialFailures(TcpTransport transport)
     /// <param name="address">The address dialled.</param>
     /// <param name="e">The failure.</param>
     /// <param name="name">The name of the member there; null if none is known.</param>
-    /// <param name="isNews">Whether a normal log shows the line. If only membership needed the dial, it reports the
-    /// member itself.</param>
+    /// <param name="isNews">Whether to log above Debug level. If only membership needed the dial, membership reports
+    /// the member itself.</param>
     /// <returns>The signal, and the reason as a sentence.</returns>
     public (PeerSignal Signal, string Problem) Record(NodeAddress address, Exception e, string? name, bool isNews)
     {

@@ -1,14 +1,14 @@
 namespace NodeGroups.Transport;
 
-/// <summary>The reason for a dial, which decides about its slots.</summary>
+/// <summary>Classifies a dial, which determines the <see cref="DialSlots"/> that it may use.</summary>
 internal enum DialKind
 {
-    /// <summary>Only frames of membership wait for it: probes and updates.</summary>
+    /// <summary>Only membership frames, such as probes and updates, wait for the dial.</summary>
     Background,
 
     /// <summary>The last dial to the same address failed.</summary>
     Retried,
 
-    /// <summary>A frame of the application waits for it: a call or a rumor.</summary>
+    /// <summary>An application frame, such as a call or rumor, waits for the dial.</summary>
     Wanted,
 }

@@ -1,11 +1,14 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Limits the dials of one node that run at the same time.</summary>
-/// <remarks>When a cluster forms, each node dials every other one at the same time. On a busy machine all these dials
-/// would time out and start again. Dials that wait here cost nothing, have no time-out yet, and many become unnecessary
-/// because the other side dials first. Dials for the application have slots of their own, as many as all others
-/// together, so neither kind delays the other. Addresses that failed last time get at most half of the other slots, so
-/// that dead addresses do not delay dials of running nodes. Thread-safe.</remarks>
+/// <summary>Limits the number of concurrent dials (outgoing connection attempts) of a node. Thread-safe.</summary>
+/// <remarks>
+/// When a cluster forms, all nodes dial each other at once. On a busy machine, these dials would all time out and
+/// restart. A queued dial costs nothing and cannot time out, and often becomes unnecessary because the other side dials
+/// first.
+/// <para>With a limit of 4, dials for the application have 4 slots, and all other dials share another 4, so neither
+/// kind delays the other. Retries get at most 2 of the shared slots, so that dead addresses do not delay dials to
+/// running nodes.</para>
+/// </remarks>
 internal sealed class DialSlots(int limit)
 {
     private readonly Lock _gate = new();
@@ -13,9 +16,7 @@ internal sealed class DialSlots(int limit)
     private readonly int[] _running = new int[3];
 
     /// <summary>Takes a slot, or queues the dial for one.</summary>
-    /// <param name="peer">The peer to dial.</param>
-    /// <param name="kind">The reason for the dial.</param>
-    /// <returns>True if it has a slot and has to start now.</returns>
+    /// <returns>True if the caller has a slot and must start the dial.</returns>
     public bool TryStart(TcpPeer peer, DialKind kind)
     {
         lock (_gate)
@@ -30,7 +31,7 @@ internal sealed class DialSlots(int limit)
         }
     }
 
-    /// <summary>Returns a slot.</summary>
+    /// <summary>Releases a slot that was taken for the given kind of dial.</summary>
     /// <param name="kind">The kind of dial for which it was taken.</param>
     public void Release(DialKind kind)
     {
@@ -40,8 +41,7 @@ internal sealed class DialSlots(int limit)
         }
     }
 
-    /// <summary>Gives a free slot to a dial that waits: in their order for each kind, and failed addresses
-    /// last.</summary>
+    /// <summary>Gives a free slot to a queued dial. Each kind is served in FIFO order, and retries come last.</summary>
     /// <param name="kind">The kind of dial for which the slot is.</param>
     /// <returns>The peer to dial; null if none waits or no slot is free.</returns>
     public TcpPeer? Next(out DialKind kind)

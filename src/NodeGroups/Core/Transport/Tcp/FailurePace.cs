@@ -1,7 +1,9 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Decides which of many similar failures deserve a log line: the first, then one each time the problem has
-/// lasted twice as long, and at least one per hour. The owner's lock guards it.</summary>
+/// <summary>Throttles the log entries of a repeated failure with exponential backoff. The owner's lock guards
+/// it.</summary>
+/// <remarks>The first failure is logged. Further entries are due after 3, 6, 12, 24 seconds and so on, but at most an
+/// hour apart.</remarks>
 internal sealed class FailurePace
 {
     private const long ShortestMilliseconds = 3000;
@@ -10,10 +12,9 @@ internal sealed class FailurePace
     private long _next;
     private long _suppressed;
 
-    /// <summary>Takes the line that is due.</summary>
+    /// <summary>Records a failure, and returns whether to log it.</summary>
     /// <param name="now">The time in milliseconds.</param>
-    /// <param name="suppressed">The number of failures since the last line.</param>
-    /// <returns>False if none is due.</returns>
+    /// <param name="suppressed">The number of failures since the last log entry.</param>
     public bool TryTake(long now, out long suppressed)
     {
         suppressed = _suppressed;

@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The dials of one peer: whether one runs, how the last one ended and when the next may start. The peer's
-/// lock guards it.</summary>
+/// <summary>The dial state of one TCP peer: whether a dial is running, how the last dial ended, and the exponential
+/// backoff before the next. The peer's lock guards it.</summary>
 internal sealed class PeerDialing
 {
     private const int MinimumMilliseconds = 50;
@@ -26,19 +26,19 @@ internal sealed class PeerDialing
     /// <summary>Gets why the last dial failed; null if it succeeded. Needs no lock.</summary>
     public string? Problem => Volatile.Read(ref _problem);
 
-    /// <summary>Gets the last dial of the other side that had been accepted when the present dial started. Needs no
-    /// lock.</summary>
+    /// <summary>Gets the number of the peer's last dial that this node had accepted when its own current dial started.
+    /// Needs no lock.</summary>
     public ulong Seen => Volatile.Read(ref _seen);
 
-    /// <summary>Returns whether a frame can wait for a dial, or the last one failed too recently. Frames of membership
-    /// need a result soon: one dial per 50 ms.</summary>
+    /// <summary>Returns whether a frame may wait for a dial; false during the backoff after a failure. Membership needs
+    /// a quick result, so its backoff is at most 50 ms.</summary>
     public bool IsPossible(long now, bool membership) =>
         IsActive || LastFailure == PeerSignal.None || now >= _next
         || (membership && now - _failedAt >= MinimumMilliseconds);
 
     /// <summary>Requests a dial.</summary>
-    /// <param name="isUrgent">Whether to queue a dial that waits for a slot once more, as the application needs it
-    /// now.</param>
+    /// <param name="isUrgent">Whether the application now needs the dial. A dial that waits for a slot is then queued a
+    /// second time.</param>
     /// <returns>Whether to queue a dial.</returns>
     public bool Request(bool isUrgent)
     {
@@ -48,8 +48,8 @@ internal sealed class PeerDialing
         return isQueued;
     }
 
-    /// <summary>Starts the dial when one that was queued has its slot.</summary>
-    /// <returns>False if the dial is no longer needed, or was queued twice and has run.</returns>
+    /// <summary>Starts a queued dial that has received its slot.</summary>
+    /// <returns>False if the dial is unnecessary, or was queued twice and has already run.</returns>
     public bool TryStart(bool isNeeded)
     {
         if (!_isWaiting)
@@ -87,7 +87,7 @@ internal sealed class PeerDialing
 
     public void Failed(long now, PeerSignal signal, string problem)
     {
-        // After a long time without failures, the next one counts as the first.
+        // Reset the backoff after a long time without failures.
         _pause = now - _failedAt > 4 * MaximumMilliseconds ? 0 : _pause;
         _pause = Math.Clamp(2 * _pause, MinimumMilliseconds, MaximumMilliseconds);
         _failedAt = now;
@@ -96,6 +96,6 @@ internal sealed class PeerDialing
         Volatile.Write(ref _problem, problem);
     }
 
-    /// <summary>Returns whether a log line about a failure is due.</summary>
+    /// <summary>Returns whether to log a failure.</summary>
     public bool TryTakeLine(long now) => _pace.TryTake(now, out _);
 }

@@ -1,16 +1,16 @@
 namespace NodeGroups.Transport;
 
-/// <summary>How far a peer has ended.</summary>
+/// <summary>The lifecycle stage of a <see cref="TcpPeer"/>.</summary>
 internal enum PeerPhase
 {
     Open = 0,
 
-    /// <summary>Takes no more frames, but writes those that wait.</summary>
+    /// <summary>The peer accepts no new frames, but still writes its queued frames.</summary>
     Flushing = 1,
 
-    /// <summary>Writes nothing any more.</summary>
+    /// <summary>The peer writes nothing more.</summary>
     Closed = 2,
 
-    /// <summary>Another peer has the frames.</summary>
+    /// <summary>The peer was retired or merged into another peer. Senders must look up the address again.</summary>
     Moved = 3,
 }

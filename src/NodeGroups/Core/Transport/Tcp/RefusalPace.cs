@@ -2,18 +2,17 @@ using System.Net;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Decides which refused connections deserve a log line: of each remote host and reason the first, then ever
-/// fewer. Thread-safe.</summary>
+/// <summary>Throttles the log entries about refused connections, with a <see cref="FailurePace"/> for each remote host
+/// and reason. Thread-safe.</summary>
 internal sealed class RefusalPace(TimeProvider time)
 {
     private const int KeptLimit = 256;
     private readonly Lock _gate = new();
     private readonly Dictionary<(IPAddress Host, string Text), FailurePace> _paces = [];
 
-    /// <summary>Takes the line that is due.</summary>
+    /// <summary>Records a refusal, and returns whether to log it.</summary>
     /// <param name="host">The remote host.</param>
-    /// <param name="text">The reason. The number of such refusals since the last line is added.</param>
-    /// <returns>False if no line is due.</returns>
+    /// <param name="text">The reason. The number of suppressed log entries is appended.</param>
     public bool TryTake(IPAddress host, ref string text)
     {
         long now = time.GetTimestamp() / (time.TimestampFrequency / 1000);

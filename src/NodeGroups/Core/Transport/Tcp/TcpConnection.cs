@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>A connection after its handshake: a loop that reads, and a writer that runs only while frames
-/// wait.</summary>
+/// <summary>An established TCP connection to another node. It has a read loop, and a writer that runs only while frames
+/// are queued.</summary>
 internal sealed class TcpConnection(
     TcpTransport transport, Socket socket, Stream stream, Introduction introduction, bool dialled)
     : IThreadPoolWorkItem
@@ -31,7 +31,7 @@ internal sealed class TcpConnection(
     /// <summary>Gets the numbers that identify this connection.</summary>
     public DialNumbers Numbers { get; } = introduction.Numbers;
 
-    /// <summary>Gets what the encryption has shown about the other end.</summary>
+    /// <summary>Gets what TLS has verified about the other node.</summary>
     public PeerProof Proof { get; } = introduction.Proof;
 
     /// <summary>Gets or sets whether the writer runs. The peer's lock guards it.</summary>
@@ -48,7 +48,7 @@ internal sealed class TcpConnection(
         }
     }
 
-    /// <summary>Gets when <see cref="Draining"/> began, in milliseconds of the transport's clock.</summary>
+    /// <summary>Gets when <see cref="Draining"/> started, in milliseconds of the transport's clock.</summary>
     public long DrainingSince { get; private set; }
 
     /// <summary>Gets the time of the handshake, in milliseconds of the transport's clock.</summary>
@@ -57,7 +57,6 @@ internal sealed class TcpConnection(
     /// <summary>Gets the time of the last frame, in milliseconds of the transport's clock.</summary>
     public long LastActivity => Volatile.Read(ref _lastActivity);
 
-    /// <summary>Gets whether this node has broken the connection.</summary>
     public bool IsAborted => Volatile.Read(ref _abortSignal) != 0;
 
     /// <summary>Gets the reader of frames; null before it starts.</summary>
@@ -66,7 +65,7 @@ internal sealed class TcpConnection(
     /// <summary>Gets the start of the current write; 0 if there is none.</summary>
     public long WriteStarted => Volatile.Read(ref _writeStarted);
 
-    /// <summary>Returns whether this connection takes the place of another one at the same address.</summary>
+    /// <summary>Returns whether this connection wins over an existing connection to the same address.</summary>
     public bool Replaces(TcpConnection old, NodeId ownId) => old.Remote.Id == Remote.Id
         ? Numbers.Replaces(old.Numbers, old.Dialled == Dialled, Dialled == ownId < Remote.Id)
         : IsProven;
@@ -93,7 +92,7 @@ internal sealed class TcpConnection(
     public void Bind(TcpPeer peer) => _peer = peer;
 
     /// <summary>Reads until the end, and then closes the connection.</summary>
-    /// <param name="replaced">The node known at the address before, if another one has replaced it.</param>
+    /// <param name="replaced">The previous node at the address, if it was replaced.</param>
     public async Task RunAsync(NodeId replaced)
     {
         PeerSignal end = PeerSignal.Reset;
@@ -109,7 +108,7 @@ internal sealed class TcpConnection(
         }
         catch (Exception e)
         {
-            // The peer must give up a connection that nobody reads.
+            // Continue below, so that the peer drops this connection, which nobody reads any more.
             TransportLog.ReaderFailed(transport.Logger, Remote, e);
         }
 
@@ -133,7 +132,7 @@ internal sealed class TcpConnection(
         }
     }
 
-    /// <summary>Breaks the connection at once.</summary>
+    /// <summary>Closes the connection immediately, without flushing.</summary>
     /// <param name="signal">The signal for the reader of the transport.</param>
     /// <param name="reset">Whether the other side sees a reset.</param>
     public void Abort(PeerSignal signal, bool reset = false)
@@ -148,7 +147,7 @@ internal sealed class TcpConnection(
         _writeDone.TrySetResult();
     }
 
-    /// <summary>Closes the connection in order: writes the current frames, then the close marker.</summary>
+    /// <summary>Closes the connection gracefully: finishes the current write, then sends the close marker.</summary>
     public void Drain() => _peer?.Drain(this);
 
     /// <summary>Starts the writer; the caller has set <see cref="WriterActive"/>.</summary>
@@ -209,9 +208,9 @@ internal sealed class TcpConnection(
         }
     }
 
-    /// <summary>Posts frames. The reader of the inbox may process them at once, on this thread.</summary>
-    /// <returns>Work that resulted, for this thread. It may be code of the application, so the connection is read by
-    /// another one.</returns>
+    /// <summary>Posts frames to the inbox, whose reader may process them inline on this thread.</summary>
+    /// <returns>Resulting work for this thread to run. It may be application code, so another thread must continue to
+    /// read the connection.</returns>
     private IThreadPoolWorkItem? Post(FrameReader reader)
     {
         InboundBatch batch = new(Remote, reader.Frames, reader.FrameCount, PeerSignal.None, IsPooled: true);
@@ -222,7 +221,7 @@ internal sealed class TcpConnection(
         }
         catch (Exception)
         {
-            // An open lease would take the next work on this thread, and never run it.
+            // A lease that stayed open would capture the next work on this thread, and never run it.
             ThreadLease.Close();
             throw;
         }
@@ -242,8 +241,9 @@ internal sealed class TcpConnection(
                         await WriteChunkAsync(chunk).ConfigureAwait(false);
                         break;
                     case WriteStep.CloseMarker:
-                        // Encrypted like a frame, so nobody else can end the connection unnoticed. TLS itself does not
-                        // end: SslStream.ShutdownAsync reads, too, and would take frames from the reader.
+                        // The marker is encrypted like a frame, so a third party cannot fake a graceful close. TLS is
+                        // not shut down, because SslStream.ShutdownAsync also reads, and would take frames from the
+                        // reader.
                         await stream.WriteAsync(new byte[sizeof(uint)]).ConfigureAwait(false);
                         socket.Shutdown(SocketShutdown.Send);
                         _writeDone.TrySetResult();

@@ -3,11 +3,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The open connections of a transport. Thread-safe.</summary>
+/// <summary>Tracks and runs the open connections of a <see cref="TcpTransport"/>. Thread-safe.</summary>
 internal sealed class TcpConnections(TcpTransport transport)
 {
-    /// <summary>The number of connections that one node may keep. It needs one; after simultaneous dials or a lost
-    /// connection, there are two.</summary>
+    /// <summary>The number of connections that one remote node may keep. It needs one, but has two after simultaneous
+    /// dials or a lost connection.</summary>
     public const int PerNode = 2;
 
     private readonly ConcurrentDictionary<TcpConnection, byte> _open = new();
@@ -20,12 +20,11 @@ internal sealed class TcpConnections(TcpTransport transport)
     /// <summary>Gets whether a node has more than <see cref="PerNode"/>.</summary>
     public bool HasSurplus => Volatile.Read(ref _surplus) > 0;
 
-    /// <summary>Gets the connections that are open now. Later ones are not among them: a peer that is refused may
-    /// connect again at once.</summary>
+    /// <summary>Gets a snapshot of the open connections. It excludes later connections, which matters because a refused
+    /// peer may reconnect at once.</summary>
     public ICollection<TcpConnection> Open => _open.Keys;
 
-    /// <summary>Returns the open connections, perhaps later ones, too. Unlike <see cref="Open"/>, this copies
-    /// nothing.</summary>
+    /// <summary>Enumerates the open connections without a snapshot, so later connections may be included.</summary>
     public IEnumerable<TcpConnection> Enumerate()
     {
         foreach ((TcpConnection connection, _) in _open)
@@ -34,8 +33,8 @@ internal sealed class TcpConnections(TcpTransport transport)
         }
     }
 
-    /// <summary>Returns when a connection that is still open has last read or written, in milliseconds of the
-    /// transport's clock.</summary>
+    /// <summary>Returns the time of the latest read or write on any open connection, in milliseconds of the transport's
+    /// clock.</summary>
     public long LatestActivity() =>
         Enumerate().Select(connection => Math.Max(connection.LastActivity, connection.WriteStarted))
             .DefaultIfEmpty().Max();
@@ -64,7 +63,7 @@ internal sealed class TcpConnections(TcpTransport transport)
         return transport.Peers.CloseLate(peer);
     }
 
-    /// <summary>Breaks the connections to a peer that sent an invalid message, and counts them.</summary>
+    /// <summary>Aborts the connections to a peer that sent an invalid message, and counts them as failures.</summary>
     public void Refuse(Peer peer, TransportFailureReason reason)
     {
         foreach (TcpConnection connection in Open)
@@ -77,8 +76,8 @@ internal sealed class TcpConnections(TcpTransport transport)
         }
     }
 
-    /// <summary>Returns the connections beyond <see cref="PerNode"/> of each node. Keeps those in use first, then the
-    /// latest.</summary>
+    /// <summary>Returns each node's connections beyond <see cref="PerNode"/>. It prefers to keep connections that are
+    /// not draining, and then the newest.</summary>
     public IEnumerable<TcpConnection> FindSurplus() => Open
         .Where(connection => !connection.IsAborted)
         .GroupBy(connection => connection.Remote.Id)
@@ -97,7 +96,7 @@ internal sealed class TcpConnections(TcpTransport transport)
 
     private async Task RunAsync(TcpConnection connection, NodeId replaced)
     {
-        // The reader's code may run inline from here: leave the caller's stack first.
+        // The inbox's reader may run inline from here, so leave the caller's stack first.
         await Task.Yield();
         await transport.Loops.ObserveAsync("closing a connection", connection.RunAsync(replaced)).ConfigureAwait(false);
         _open.TryRemove(connection, out _);

@@ -4,7 +4,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Opens connections and performs their handshakes.</summary>
+/// <summary>Opens outgoing TCP connections and performs their handshakes.</summary>
 internal sealed class TcpConnector(TcpTransport transport)
 {
     private ulong _lastDial = (ulong)Random.Shared.NextInt64(long.MaxValue);
@@ -12,9 +12,10 @@ internal sealed class TcpConnector(TcpTransport transport)
     /// <summary>Connects, and gives the connection to its peer.</summary>
     /// <param name="addresses">The addresses at which the node may be.</param>
     /// <param name="port">Its port.</param>
-    /// <param name="seen">The last dial of the other side that this one had accepted before.</param>
-    /// <param name="isQuestion">Whether the dial only finds out which node listens.</param>
-    /// <returns>The peer with the connection, or null for a question; and the node that answers.</returns>
+    /// <param name="seen">The number of the other side's last dial that this node has accepted.</param>
+    /// <param name="isQuestion">Whether the dial only identifies the listening node.</param>
+    /// <returns>The peer that owns the connection, or null if the dial only identified the node; and the node that
+    /// responded.</returns>
     /// <remarks>A name can lead to this node and to others. If the dial reaches this node, the remaining addresses are
     /// tried.</remarks>
     public async Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(

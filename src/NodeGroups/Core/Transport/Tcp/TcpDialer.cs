@@ -4,10 +4,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Runs the dials of all peers. Each ends with a connection or a signal.</summary>
+/// <summary>Schedules and runs the dials (outgoing connection attempts) of a TCP transport. A dial results in a
+/// connection or a failure signal.</summary>
 internal sealed class TcpDialer(TcpTransport transport)
 {
-    /// <summary>The number of dials for the application, and of others, that run at the same time.</summary>
+    /// <summary>The limit of concurrent dials. It applies separately to dials for the application and to all other
+    /// dials.</summary>
     public const int DialLimit = 4;
 
     private readonly DialSlots _slots = new(DialLimit);
@@ -15,8 +17,8 @@ internal sealed class TcpDialer(TcpTransport transport)
     private readonly DialFailures _failures = new(transport);
 
     /// <summary>Dials a peer soon, unless the other side does so first. Returns before the dial runs.</summary>
-    /// <remarks>A name is resolved before the dial takes a slot, as this may take long and must not delay
-    /// others.</remarks>
+    /// <remarks>A host name is resolved before the dial takes a slot, so that a slow lookup does not delay other
+    /// dials.</remarks>
     public void Start(TcpPeer peer)
     {
         if (HostResolver.Read(peer.Address.Host) is { } address)
@@ -30,9 +32,9 @@ internal sealed class TcpDialer(TcpTransport transport)
             static state => _ = state.Dialer.FindAsync(state.Peer), (Dialer: this, Peer: peer), preferLocal: false);
     }
 
-    /// <summary>Finds out which node answers at an address. Never throws.</summary>
-    /// <returns>The node that answers, or none; null if a limit of connections or the end of this node prevented the
-    /// dial.</returns>
+    /// <summary>Dials an address to identify the node that listens there. Never throws.</summary>
+    /// <returns>The node's id, or <see cref="NodeId.None"/> if no node responds; null if a connection limit or shutdown
+    /// prevented the dial.</returns>
     public async Task<NodeId?> QueryAsync(NodeAddress address)
     {
         try
@@ -100,7 +102,7 @@ internal sealed class TcpDialer(TcpTransport transport)
         }
     }
 
-    /// <summary>Ends with a connection or a failure of the peer. Never throws.</summary>
+    /// <summary>Dials a peer, and records the connection or the failure. Never throws.</summary>
     private async Task DialAsync(TcpPeer peer)
     {
         try
@@ -124,7 +126,7 @@ internal sealed class TcpDialer(TcpTransport transport)
     {
         if (peer.WasAlias)
         {
-            // Only a question, as a new connection would replace a working one to the same node.
+            // Only identify the node, because a new connection would replace a working connection to it.
             (_, Peer node) = await ConnectAsync(isQuestion: true).ConfigureAwait(false);
             if (node.Address != peer.Address)
             {
@@ -140,7 +142,8 @@ internal sealed class TcpDialer(TcpTransport transport)
             _connector.ConnectAsync(peer.Found, peer.Address.Port, peer.State.Dialing.Seen, isQuestion);
     }
 
-    /// <summary>Ends a dial. Never throws: the peer would count as being dialled for good, and keep its slot.</summary>
+    /// <summary>Records a failed dial. It must not throw, or the peer would stay in the dialling state and keep its
+    /// slot forever.</summary>
     private void Failed(TcpPeer peer, Exception e)
     {
         PeerSignal signal = PeerSignal.TimedOut;
@@ -166,7 +169,7 @@ internal sealed class TcpDialer(TcpTransport transport)
 
     private (PeerSignal Signal, string Problem) Record(TcpPeer peer, Exception e)
     {
-        // A dial that only takes too long does not show that the other side has changed its mind.
+        // A timeout does not show that the other side accepts this node's credentials again.
         peer.Distrust = e switch
         {
             HandshakeException { IsDistrust: true } => e.Message,
@@ -174,7 +177,7 @@ internal sealed class TcpDialer(TcpTransport transport)
             _ => peer.Distrust,
         };
 
-        // Logged before it is signalled: code that sees the signal finds the line.
+        // Log before signalling, so that code that sees the signal finds the log entry.
         return _failures.Record(peer.Address, e, peer.Name, peer.State.TryTakeLine());
     }
 }

@@ -4,17 +4,19 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Accepts connections and performs their handshakes, many at the same time, within limits.</summary>
+/// <summary>Accepts incoming TCP connections and performs their handshakes concurrently, within the transport's
+/// limits.</summary>
 internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
 {
-    /// <summary>Such a problem lasts: it is logged once a minute, with the number of failures.</summary>
+    /// <summary>Accept failures tend to persist, so they are logged once a minute, with their count.</summary>
     private readonly RateLimitedLog _acceptLog =
         transport.CreateLog("connections that could not be accepted", limit: 1, TimeSpan.FromMinutes(1));
 
     private readonly RateLimitedLog _handshakeLog = transport.CreateLog("rejected connections");
     private readonly RefusalPace _pace = new(transport.TimeProvider);
 
-    /// <summary>The counter has all of them, so the number of suppressed lines is not logged.</summary>
+    /// <summary>Limits the log entries about health checks. Suppressed entries are not reported, because the counter
+    /// includes them.</summary>
     private readonly RateLimit _healthLines = new(transport.TimeProvider, limit: 10, TimeSpan.FromSeconds(1));
     private readonly TcpRefusals _refusals = new(transport.TimeProvider);
     private readonly HandshakeGate _gate = new(transport.Limits, transport.TimeProvider);
@@ -67,7 +69,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
         }
         catch (SocketException)
         {
-            // It was gone before it was accepted.
+            // The connection was closed before it was accepted.
             Refused(remote: null, TransportFailureReason.Silent, string.Empty);
             socket.Dispose();
             return;
@@ -88,10 +90,10 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
         _ = transport.Loops.ObserveAsync("accepting a connection", IntroduceAsync(socket, remote));
     }
 
-    /// <summary>Closes a connection for which there is no room.</summary>
+    /// <summary>Refuses a connection because a limit is reached.</summary>
     private void Dismiss(Socket socket, RemoteEnd remote, HandshakeException full)
     {
-        // Counted first: code that sees the end finds it counted.
+        // Count first, so that code that sees the connection close finds it counted.
         transport.Counters.Failed(full.Reason);
         string text = full.Message;
         if (_pace.TryTake(remote.Host, ref text) && _handshakeLog.TryAcquire())
@@ -128,7 +130,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
             problem = e;
         }
 
-        // Before the other side can see the end: it finds its place free again.
+        // Release the slot before the other side can see the connection close, so that its retry finds the slot free.
         bool isDisplaced = !_gate.Leave(remote.Host, handshake);
         if (problem is not null && !transport.IsClosed)
         {
@@ -170,7 +172,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
     }
 
     /// <summary>Performs the handshake of a connection.</summary>
-    /// <returns>Null if the other side only found out which node listens.</returns>
+    /// <returns>Null if the other side only wanted to identify this node.</returns>
     private async Task<TcpConnection?> AcceptAsync(
         Socket socket, UpgradedStream upgraded, RemoteEnd remote, CancellationToken cancellationToken)
     {
@@ -242,7 +244,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
         else if (reason != TransportFailureReason.Self && _pace.TryTake(remote!.Host, ref text)
             && _handshakeLog.TryAcquire())
         {
-            // A dial to itself is logged where the node dials.
+            // A connection to this node itself is logged by the dialling side.
             TransportLog.HandshakeFailed(transport.Logger, remote.ToString(), text);
         }
     }

@@ -3,7 +3,8 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The socket options of all connections. Options that a system does not know are skipped.</summary>
+/// <summary>Sets the socket options of TCP connections. Options that the operating system does not support are
+/// skipped.</summary>
 internal static class TcpOptions
 {
     /// <summary>SIO_TCP_INITIAL_RTO, for which .NET has no name. Its value is the initial round trip, in two bytes, and
@@ -14,7 +15,7 @@ internal static class TcpOptions
 
     private static readonly (SocketOptionLevel Level, SocketOptionName Name, int Value)[] s_options =
     [
-        // Small frames leave at once.
+        // Send small frames immediately.
         (SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1),
 
         // The operating system notices a peer that vanished.
@@ -26,26 +27,25 @@ internal static class TcpOptions
 
     private static readonly (int Name, int Value)[] s_longestPause = [(44, 2000)];
 
-    /// <summary>Options of Linux for which .NET has no names. Without the time-outs, Linux keeps a broken connection
-    /// for a quarter of an hour, and repeats its bytes after ever longer pauses: up to two minutes after the network
-    /// works again. Other systems end it much sooner.</summary>
+    /// <summary>Linux options for which .NET has no names. Without the timeouts, Linux keeps a broken connection for 15
+    /// minutes, and its retransmission backoff can last two minutes after the network has recovered. Other systems
+    /// close the connection much sooner.</summary>
     private static readonly (int Name, int Value)[] s_linuxOptions =
     [
-        // TCP_USER_TIMEOUT: bytes may stay without an acknowledgement as long as the probes above without an answer.
+        // TCP_USER_TIMEOUT: unacknowledged bytes time out after the same 30 s as the keep-alive probes above.
         (18, 30_000),
 
-        // TCP_NOTSENT_LOWAT: the socket takes only this much that it cannot send yet. The rest stays in our queue, where
-        // probes overtake it. Otherwise they would wait behind up to 4 MB.
+        // TCP_NOTSENT_LOWAT: limits the unsent bytes in the socket. The rest stay in our queue, where membership probes
+        // can overtake them. Otherwise probes would wait behind up to 4 MB.
         (25, 32 << 10),
 
-        // TCP_RTO_MAX_MS: the longest pause. On an older Linux it would cost an exception for each connection.
+        // TCP_RTO_MAX_MS: the longest retransmission delay. Older kernels would throw for each connection.
         .. OperatingSystem.IsOSPlatformVersionAtLeast("linux", 6, 15) ? s_longestPause : [],
     ];
 
     /// <summary>TCP_NOTSENT_LOWAT of macOS, whose buffers grow to 8 MiB.</summary>
     private static readonly (int Name, int Value)[] s_macOptions = [(0x201, 32 << 10)];
 
-    /// <summary>Sets the options that the system knows.</summary>
     public static void Set(Socket socket)
     {
         foreach ((SocketOptionLevel level, SocketOptionName name, int value) in s_options)
@@ -60,9 +60,8 @@ internal static class TcpOptions
         }
     }
 
-    /// <summary>Lets a refused dial on this machine end at once. Windows repeats it for two seconds.</summary>
-    /// <param name="address">The address dialled. On loopback no packet gets lost, so none needs to be
-    /// repeated.</param>
+    /// <summary>Makes a refused loopback dial fail immediately. By default, Windows retries for two seconds.</summary>
+    /// <param name="address">The dialled address. Loopback loses no packets, so it needs no retransmission.</param>
     /// <param name="isWindows">Whether this is Windows.</param>
     /// <param name="control">Sends a control code and its value to the socket.</param>
     public static void SetForDial(IPAddress address, bool isWindows, Action<int, byte[]> control)

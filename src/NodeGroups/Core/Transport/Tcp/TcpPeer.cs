@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>An address with which this node exchanges frames. Thread-safe.</summary>
+/// <summary>A remote address with which the TCP transport exchanges frames. It has a send queue and a current
+/// connection, and is dialled on demand. Thread-safe.</summary>
 internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
 {
     private string? _name;
@@ -13,14 +14,14 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
 
     public PeerState State { get; } = new(transport);
 
-    /// <summary>Gets or sets whether this address last led to a node that advertises another one.</summary>
+    /// <summary>Gets or sets whether this address last led to a node that advertises a different address.</summary>
     public bool WasAlias { get; set; }
 
     /// <summary>Gets or sets the IP addresses of the host; set before a dial takes a slot.</summary>
     public IPAddress[] Found { get; set; } = [];
 
-    /// <summary>Gets or sets why the node here refused this node's key or certificate; null if it has not, or has
-    /// connected or stopped since.</summary>
+    /// <summary>Gets or sets why the node at this address rejected this node's key or certificate; null if it has not,
+    /// or has connected or stopped since.</summary>
     public string? Distrust
     {
         get => Volatile.Read(ref field);
@@ -36,7 +37,7 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
     /// <summary>Queues a frame.</summary>
     /// <param name="frame">The frame.</param>
     /// <param name="membership">Whether it goes into the membership lane.</param>
-    /// <param name="batch">Takes a writer that is to start at the end of the loop's batch; null to start it
+    /// <param name="batch">Collects the writer, to start it at the end of the loop's batch; null to start it
     /// now.</param>
     public EnqueueResult Enqueue(ReadOnlySpan<byte> frame, bool membership, BatchWriters? batch)
     {
@@ -53,9 +54,9 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
         return result;
     }
 
-    /// <summary>Takes a new connection, or drains it if another one stays.</summary>
+    /// <summary>Makes a new connection the current connection, or drains it if the existing connection wins.</summary>
     /// <param name="connection">The connection.</param>
-    /// <param name="replaced">The node known here before, if a dial has shown that another one has replaced it.</param>
+    /// <param name="replaced">The previous node at this address, if a dial has shown that it was replaced.</param>
     /// <returns>False if this peer is closed or has moved.</returns>
     public bool TryAttach(TcpConnection connection, out NodeId replaced)
     {
@@ -66,20 +67,20 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
         return isAttached;
     }
 
-    /// <summary>Writes no more frames into a connection, only the close marker. It reads on until the other side ends,
-    /// too.</summary>
+    /// <summary>Stops writing frames to a connection, and sends the close marker. Reading continues until the other
+    /// side closes too.</summary>
     public void Drain(TcpConnection connection) => Act(State.Drain(connection));
 
     /// <summary>Forgets a connection that has ended.</summary>
-    /// <returns>Whether it was being drained: its end needs no signal.</returns>
+    /// <returns>Whether the connection was draining, so that its end is no failure.</returns>
     public bool Detach(TcpConnection connection)
     {
         Act(State.Detach(connection, isQuiet: false));
         return connection.Draining;
     }
 
-    /// <summary>Breaks the connection to a dead member, without a signal, and drops the application's frames for it.
-    /// Frames of membership go over a new connection, as they let a member that lives return.</summary>
+    /// <summary>Aborts the connection to a dead member without a signal, and drops its application frames. Membership
+    /// frames use a new connection, so that the member can return if it is alive.</summary>
     public void Abandon(Member member)
     {
         _name = member.Name;
@@ -102,8 +103,8 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
         }
     }
 
-    /// <summary>Gives all frames to the peer whose node answers at this address, unless this one has a connection of
-    /// its own.</summary>
+    /// <summary>Moves all frames to the peer whose node responds at this address, unless this peer has its own
+    /// connection.</summary>
     /// <returns>Whether this peer is an alias from now on.</returns>
     public bool TryMoveTo(TcpPeer target)
     {
@@ -131,7 +132,7 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
 
         if (actions.Failure != PeerSignal.None && Interlocked.Exchange(ref _isRepeating, 1) == 0)
         {
-            // The reader may run where a signal is posted: never on a sender's thread.
+            // Posting a signal may run the inbox's reader inline, which must not happen on a sender's thread.
             ThreadPool.UnsafeQueueUserWorkItem(
                 static state => state.Owner.RepeatFailure(state.Peer, state.Signal),
                 (Owner: this, Peer: new Peer(actions.LastId, Address), Signal: actions.Failure),
@@ -142,7 +143,7 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
     /// <summary>Signals the last failure again, for all frames dropped since then.</summary>
     private void RepeatFailure(Peer peer, PeerSignal signal)
     {
-        // Cleared first: a frame dropped from now on causes a signal of its own.
+        // Clear the flag first, so that a frame dropped from now on causes a new signal.
         Volatile.Write(ref _isRepeating, 0);
         try
         {

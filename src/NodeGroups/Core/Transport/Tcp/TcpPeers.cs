@@ -3,7 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The peers of a transport by address. Several addresses can lead to one peer. Thread-safe.</summary>
+/// <summary>Maps addresses to the peers of a TCP transport. Thread-safe.</summary>
+/// <remarks>An alias is an address, such as a DNS name, that leads to a node that advertises a different address. It
+/// maps to that node's peer.</remarks>
 internal sealed class TcpPeers(TcpTransport transport)
 {
     private readonly ConcurrentDictionary<NodeAddress, TcpPeer> _peers = new();
@@ -17,8 +19,7 @@ internal sealed class TcpPeers(TcpTransport transport)
 
     /// <summary>Gives a connection to the peer at its address.</summary>
     /// <param name="connection">The connection.</param>
-    /// <param name="replaced">The node known there before, if a dial has shown that another one has replaced
-    /// it.</param>
+    /// <param name="replaced">The previous node at the address, if a dial has shown that it was replaced.</param>
     /// <returns>The peer; null if the transport has ended.</returns>
     public TcpPeer? Attach(TcpConnection connection, out NodeId replaced)
     {
@@ -37,7 +38,7 @@ internal sealed class TcpPeers(TcpTransport transport)
                 return null;
             }
 
-            // The address was an alias of another peer, but a node of its own answers there now.
+            // The address was an alias of another peer, but now has its own node.
             _peers.TryUpdate(address, new TcpPeer(transport, address), peer);
         }
     }
@@ -51,12 +52,13 @@ internal sealed class TcpPeers(TcpTransport transport)
         }
     }
 
-    /// <summary>Removes the aliases of a peer that cannot be reached: their names may lead elsewhere now.</summary>
+    /// <summary>Removes the aliases of an unreachable peer, because they may lead to another node by now.</summary>
     public void ForgetAliases(TcpPeer peer) => Forget((address, known) => known == peer && address != peer.Address);
 
-    /// <summary>Lets the next frame for each alias find out anew which node answers there.</summary>
-    /// <remarks>A load balancer chooses a node for each connection. Clusters that have started apart behind one would
-    /// never meet if its address kept leading to the first node that answered.</remarks>
+    /// <summary>Expires the aliases, so that the next frame to each alias checks again which node responds
+    /// there.</summary>
+    /// <remarks>A load balancer chooses a node for each connection. If its address always mapped to the first node that
+    /// responded, clusters that started separately behind it would never merge.</remarks>
     public void ExpireAliases()
     {
         foreach ((NodeAddress address, TcpPeer peer) in _peers)
@@ -85,7 +87,8 @@ internal sealed class TcpPeers(TcpTransport transport)
         }
     }
 
-    /// <summary>Closes a peer that has come too late to be closed with the others.</summary>
+    /// <summary>Closes a peer if the transport is closing, because a peer added during shutdown may have missed
+    /// <see cref="Close"/>.</summary>
     public TcpPeer CloseLate(TcpPeer peer)
     {
         if (transport.IsClosed)

@@ -2,12 +2,11 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Closes refused connections. Thread-safe.</summary>
-/// <remarks>
-/// A system that closes a socket with unread bytes sends a reset, and Windows then discards the reason that it had
-/// received. So the other side gets a moment to read it. This costs no read and no timer of its own, as any host may
-/// connect thousands of times a second.
-/// </remarks>
+/// <summary>Closes refused connections after a short delay, so that the other side can read the reason.
+/// Thread-safe.</summary>
+/// <remarks>Closing a socket with unread bytes sends a TCP reset, and Windows then discards the reason that it has
+/// received. The delay needs no read or timer per socket, because any host may connect thousands of times a
+/// second.</remarks>
 internal sealed class TcpRefusals
 {
     private const int WaitingLimit = 32;
@@ -30,7 +29,7 @@ internal sealed class TcpRefusals
     {
         try
         {
-            // Nothing has been written yet, so this has room and does not wait.
+            // Nothing has been written yet, so the send buffer is empty and this does not block.
             byte[] reject = HandshakeMessage.Reject(reason.Reason, reason.Message).Encode();
             socket.Send(reject, SocketFlags.None, out SocketError error);
             if (error != SocketError.Success)
@@ -58,13 +57,13 @@ internal sealed class TcpRefusals
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // It has gone already.
+            // The connection is already closed.
         }
 
         (Socket Socket, Stream? Stream, long) closed = (socket, stream, 0);
         lock (_gate)
         {
-            // A socket that waits keeps its descriptor. If these are scarce, none waits.
+            // A waiting socket keeps its file descriptor, so close it at once if descriptors are scarce.
             if (!_hasEnded && !DescriptorReserve.Has(socket))
             {
                 if (_waiting.Count == 0)
@@ -81,7 +80,7 @@ internal sealed class TcpRefusals
         closed.Socket?.Dispose();
     }
 
-    /// <summary>Closes all at once, now and from now on.</summary>
+    /// <summary>Closes all waiting connections. Later connections are closed without delay.</summary>
     public void End()
     {
         lock (_gate)

@@ -4,13 +4,13 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Opens sockets that listen or connect.</summary>
+/// <summary>Opens the listening socket and the outgoing sockets of the TCP transport.</summary>
 internal static class TcpSockets
 {
     private const int Backlog = 512;
 
-    /// <summary>Listens at the address of a context. If a name has several, it prefers one that other machines
-    /// reach.</summary>
+    /// <summary>Listens at the context's address. If its host name has several IP addresses, loopback addresses are
+    /// tried last.</summary>
     /// <exception cref="TransportException">The node cannot listen at the address.</exception>
     public static async Task<Socket> ListenAsync(TransportContext context, CancellationToken cancellationToken)
     {
@@ -41,7 +41,7 @@ internal static class TcpSockets
         }
     }
 
-    /// <summary>Returns the problem of an address at which a node cannot listen, and what to do.</summary>
+    /// <summary>Explains an error of listening, and what to do about it.</summary>
     public static string Advise(SocketError error, bool isWindows) => error switch
     {
         SocketError.AddressAlreadyInUse =>
