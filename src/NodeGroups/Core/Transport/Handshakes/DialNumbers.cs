@@ -1,16 +1,16 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Identifies a connection among those of the same two nodes, so that both ends keep the same one.</summary>
-/// <param name="Dial">
-/// Grows with each dial of a node. Starts at random, so that two processes do not use the same number. 0 if unknown.
-/// </param>
-/// <param name="Seen">The last dial of the other side that the dialler had accepted before this one.</param>
+/// <summary>The sequence numbers in a connection's handshake. If two nodes have two connections, these numbers let both
+/// ends keep the same connection.</summary>
+/// <param name="Dial">The dialler's counter of its dials; 0 if unknown. It starts at random, so that two processes use
+/// different numbers.</param>
+/// <param name="Seen">The number of the listener's last dial that the dialler had accepted.</param>
 internal readonly record struct DialNumbers(ulong Dial, ulong Seen)
 {
-    /// <summary>Returns whether a connection replaces another one with the same node.</summary>
+    /// <summary>Returns whether this new connection replaces an open connection to the same node.</summary>
     /// <param name="old">The numbers of the open connection.</param>
     /// <param name="sameDialler">Whether the same side dialled both.</param>
-    /// <param name="bySmallerId">Whether the node with the smaller id dialled the new one.</param>
+    /// <param name="bySmallerId">Whether the node with the smaller id dialled the new connection.</param>
     public bool Replaces(DialNumbers old, bool sameDialler, bool bySmallerId)
     {
         if (sameDialler)
@@ -18,7 +18,8 @@ internal readonly record struct DialNumbers(ulong Dial, ulong Seen)
             return Dial == 0 || Dial >= old.Dial;
         }
 
-        // A dialler that had accepted the old one has lost it. Otherwise both dialled at the same time.
+        // If the dialler had accepted the old connection and still dials, it has lost that connection. Otherwise both
+        // nodes dialled at the same time, and the smaller id wins.
         return bySmallerId || (Seen != 0 && Seen == old.Dial);
     }
 }

@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Exchanges the identities of two nodes over a new stream, before any frame.</summary>
+/// <summary>Performs the handshake that starts each connection: the two nodes exchange and check their cluster ids,
+/// node ids and addresses.</summary>
 internal sealed class Handshake(TransportContext context, NodeAddress advertised)
 {
     /// <summary>Gets the identities that nodes have proved.</summary>
@@ -13,8 +14,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
     /// <param name="upgraded">The stream, with the proof of the other end.</param>
     /// <param name="remote">The IP address of the other end.</param>
     /// <param name="numbers">The numbers that identify this connection.</param>
-    /// <param name="isQuestion">Whether the dial only finds out which node listens. An older node treats it as an
-    /// ordinary connection; the result shows that.</param>
+    /// <param name="isQuestion">Whether the dial only identifies the listening node. An older node treats it as an
+    /// ordinary connection, which the result shows.</param>
     /// <param name="cancellationToken">Cancels the handshake.</param>
     /// <exception cref="HandshakeException">The other side refused, or its answer is not valid.</exception>
     public async Task<Introduction> DialAsync(
@@ -48,12 +49,12 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         return new Introduction(peer, numbers, IsProven: true, isQuestion && answer.IsQuestion) { Proof = proof };
     }
 
-    /// <summary>Performs the handshake of the node that listens. A question is answered without the last check: nodes
-    /// that check each other at the same time would wait for each other.</summary>
+    /// <summary>Performs the handshake of the listening node.</summary>
     /// <param name="upgraded">The stream, with the proof of the other end.</param>
     /// <param name="remote">The IP address of the other end.</param>
-    /// <param name="check">A last check of the node that dials. It throws to refuse it, and returns whether a dial has
-    /// shown that the node answers at the address it advertises.</param>
+    /// <param name="check">The final check of the dialling node. It throws to refuse the node, and returns whether a
+    /// dial has verified the node's address. It is skipped for a dial that only identifies this node, or two nodes that
+    /// check each other would deadlock.</param>
     /// <param name="cancellationToken">Cancels the handshake.</param>
     /// <exception cref="HandshakeException">This node refuses. The other side has received the reason if it can read
     /// it.</exception>
@@ -68,7 +69,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         {
             if (proof.Refusal is { } refusal)
             {
-                throw refusal; // At once: a program that is no node may wait for the other side to begin.
+                throw refusal; // Before reading: another kind of program may wait for this side to speak first.
             }
 
             HandshakeMessage hello = await ReadHelloAsync(stream, proof, cancellationToken).ConfigureAwait(false);
@@ -94,12 +95,12 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         byte[] reject = HandshakeMessage.Reject(refusal.Reason, refusal.Answer!).Encode();
         try
         {
-            // Not cancelled: a peer that sent nothing in time gets the reason, too, and so few bytes do not wait.
+            // Not cancellable: a peer that timed out gets the reason too, and such a small write does not block.
             await stream.WriteAsync(reject, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception gone) when (gone is IOException or ObjectDisposedException)
         {
-            // It has gone already: the reason for the refusal still counts.
+            // The peer has disconnected. The caller still reports the refusal.
         }
     }
 
@@ -110,7 +111,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
     {
         HandshakeMessage hello = await ReadAsync(stream, cancellationToken).ConfigureAwait(false);
 
-        // This node may accept its certificate, but not the other way round.
+        // This node may accept the dialler's certificate while the dialler rejects this node's.
         return hello.Kind == HandshakeKind.Reject && proof.Identity is not null
             ? throw new HandshakeException(
                 TransportFailureReason.RefusedByPeer, $"the peer rejected this node: {hello.Reason}")
@@ -181,7 +182,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
                 TransportFailureReason.Garbage, "the handshake has an invalid field.");
     }
 
-    /// <summary>Describes the origin of bytes that are not a handshake.</summary>
+    /// <summary>Describes the sender of bytes that are not a handshake, such as an HTTP client.</summary>
     public static string Describe(ReadOnlySpan<byte> start) =>
         start.StartsWith("HTTP/"u8) ? "the peer is an HTTP server, not a node."
         : start.StartsWith("GET "u8) || start.StartsWith("HEAD "u8) || start.StartsWith("POST "u8)

@@ -42,13 +42,11 @@ internal ref struct HandshakeBodyReader(ReadOnlySpan<byte> body)
         return true;
     }
 
-    /// <summary>Reads the next extension.</summary>
     public bool TryExtension(out int id, out ReadOnlySpan<byte> bytes)
     {
         bytes = default;
         return TryUInt16(out id) && TryUInt16(out int length) && TryBytes(length, out bytes);
     }
 
-    /// <summary>Gets whether all bytes have been read.</summary>
     public readonly bool IsAtEnd => _rest.IsEmpty;
 }

@@ -2,19 +2,19 @@ using System.Net;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The exception for a failed handshake. Its message can be logged.</summary>
+/// <summary>Thrown when a connection's handshake fails or is refused. Its message is safe to log.</summary>
 internal sealed class HandshakeException(TransportFailureReason reason, string message, string? answer = null)
     : Exception(message)
 {
     public TransportFailureReason Reason { get; } = reason;
 
-    /// <summary>Gets the reason for the other side; null if it could not read it.</summary>
+    /// <summary>Gets the reason to send to the other side; null to send nothing.</summary>
     public string? Answer { get; } = answer;
 
-    /// <summary>Gets whether a later attempt may succeed: a limit is reached, here or there.</summary>
+    /// <summary>Gets whether the failure is transient, such as a limit that either node has reached.</summary>
     public bool IsPassing { get; init; } = reason == TransportFailureReason.Limit;
 
-    /// <summary>Gets the address at which this node reached itself; null if it reached another node.</summary>
+    /// <summary>Gets the address at which this node dialled itself; null for any other failure.</summary>
     public IPAddress? Own { get; init; }
 
     /// <summary>Gets whether the peer uses no encryption, so that a dial without TLS may succeed.</summary>

@@ -3,11 +3,15 @@ using System.Net;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Limits the connections in handshake, in total and per remote host. This machine has no limit of its own.
-/// Thread-safe.</summary>
-/// <remarks>When all places are taken, a host gets the oldest one of the host that has most: silent connections of some
-/// hosts cannot keep out the nodes of others. If each host has one, only one that is slow loses it, as many nodes may
-/// start at the same time.</remarks>
+/// <summary>Limits the concurrent handshakes of incoming connections, in total and per remote host. The local machine
+/// has no per-host limit. Thread-safe.</summary>
+/// <remarks>
+/// Silent connections from a few hosts must not lock out other nodes. So when all slots are taken, a new connection
+/// displaces the oldest handshake of the host with the most slots, if that host has at least two more than the new
+/// connection's host.
+/// <para>A host without a slot may also displace that handshake once it is a second old. Younger handshakes are spared,
+/// because many nodes may start at the same time.</para>
+/// </remarks>
 internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
 {
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(1);
@@ -16,10 +20,10 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
     private readonly HandshakeRates _rates = new(limits.HandshakesPerSecondPerAddress, time);
     private int _pending;
 
-    /// <summary>Takes a place for a handshake. Give it back with <see cref="Leave"/>.</summary>
+    /// <summary>Takes a slot for a handshake. Release it with <see cref="Leave"/>.</summary>
     /// <param name="host">The host at the other end.</param>
-    /// <param name="handshake">Is cancelled if another host takes the place.</param>
-    /// <param name="reached">The name of the limit that leaves no place; null if there is one.</param>
+    /// <param name="handshake">Is cancelled if another host takes the slot.</param>
+    /// <param name="reached">The name of the limit that was reached; null on success.</param>
     public bool TryEnter(
         IPAddress host, CancellationTokenSource handshake, [NotNullWhen(false)] out string? reached)
     {
@@ -47,7 +51,7 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
         return true;
     }
 
-    /// <summary>Gives a place back.</summary>
+    /// <summary>Releases a slot.</summary>
     /// <returns>False if another host has taken it.</returns>
     public bool Leave(IPAddress host, CancellationTokenSource handshake)
     {
@@ -57,7 +61,7 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the name of a limit of one host that is reached; null if there is none.</summary>
+    /// <summary>Returns the name of a per-host limit that is reached; null if there is none.</summary>
     private string? FindLimit(IPAddress host, int own) =>
         IPAddress.IsLoopback(host) ? null
         : own >= limits.PendingHandshakesPerAddress ? nameof(limits.PendingHandshakesPerAddress)
@@ -72,12 +76,11 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
         }
         catch (ObjectDisposedException)
         {
-            // It has just ended.
+            // The handshake has just ended.
         }
     }
 
-    /// <summary>Frees the oldest place of the host that has most, for a host that has none or stays behind
-    /// it.</summary>
+    /// <summary>Frees the oldest slot of the host with the most slots, if the rule of this class allows it.</summary>
     private bool TryDisplace(int own, [NotNullWhen(true)] out CancellationTokenSource? displaced)
     {
         (IPAddress host, List<Place> places) =

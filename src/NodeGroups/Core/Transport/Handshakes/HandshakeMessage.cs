@@ -49,10 +49,10 @@ internal sealed record HandshakeMessage(HandshakeKind Kind, byte MinimumVersion,
     /// <summary>Gets the number of this dial; see <see cref="DialNumbers"/>. 0 if unknown.</summary>
     public ulong Dial { get; init; }
 
-    /// <summary>Gets the last dial of the other side that this one had accepted before; 0 if there is none.</summary>
+    /// <summary>Gets the number of the receiver's last dial that the sender had accepted; 0 if there is none.</summary>
     public ulong Seen { get; init; }
 
-    /// <summary>Gets whether the connection only finds out which node listens, and carries no frames.</summary>
+    /// <summary>Gets whether the connection only identifies the listening node, and carries no frames.</summary>
     public bool IsQuestion { get; init; }
 
     public TransportFailureReason Code { get; init; }

@@ -2,14 +2,15 @@ using System.Net;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Limits how many handshakes a host may start in a second. Twice as many may come at once after a pause. The
-/// owner's lock guards it.</summary>
+/// <summary>Limits the handshakes per second of each remote host, like a token bucket that holds two seconds of tokens.
+/// The owner's lock guards it.</summary>
 internal sealed class HandshakeRates(int perSecond, TimeProvider time)
 {
-    /// <summary>With more hosts than this, the other limits decide.</summary>
+    /// <summary>The maximum number of tracked hosts. Beyond it, hosts are forgotten and only the other limits
+    /// apply.</summary>
     private const int KeptLimit = 4096;
 
-    /// <summary>The time from which each host may start all its handshakes at once again.</summary>
+    /// <summary>The time at which each host's bucket is full again.</summary>
     private readonly Dictionary<IPAddress, long> _rested = [];
     private readonly long _pause = Math.Max(1, time.TimestampFrequency / perSecond);
     private readonly long _most = 2 * time.TimestampFrequency;
@@ -18,7 +19,7 @@ internal sealed class HandshakeRates(int perSecond, TimeProvider time)
     public int Count => _rested.Count;
 
     /// <summary>Counts a handshake of a host.</summary>
-    /// <returns>False if it has to wait.</returns>
+    /// <returns>False if the host has exceeded its rate.</returns>
     public bool TryTake(IPAddress host)
     {
         long now = time.GetTimestamp();

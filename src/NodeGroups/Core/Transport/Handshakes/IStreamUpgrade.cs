@@ -2,7 +2,8 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The step between a new socket and its handshake, for example encryption.</summary>
+/// <summary>Turns a connected socket into the stream for the handshake and frames, either with TLS or
+/// unencrypted.</summary>
 internal interface IStreamUpgrade
 {
     /// <summary>Gets whether a node without TLS is dialled again without encryption.</summary>

@@ -6,7 +6,7 @@ namespace NodeGroups.Transport;
 /// <param name="Peer">The node at the other end.</param>
 /// <param name="Numbers">The numbers that identify this connection.</param>
 /// <param name="IsProven">Whether a dial has shown that the node answers at the address it advertises.</param>
-/// <param name="IsQuestion">Whether the dialler only found out which node listens: the connection carries no
+/// <param name="IsQuestion">Whether the dial only identified the listening node, so the connection carries no
 /// frames.</param>
 internal readonly record struct Introduction(Peer Peer, DialNumbers Numbers, bool IsProven, bool IsQuestion)
 {

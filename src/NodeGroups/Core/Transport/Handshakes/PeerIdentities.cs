@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Remembers the proofs of nodes, so that no other node can use their ids. Thread-safe.</summary>
-/// <remarks>Ids are random and never used again, so the oldest proofs can be forgotten.</remarks>
+/// <summary>Remembers the certificate identity with which each node id has connected, so that another node cannot
+/// impersonate that id. Thread-safe.</summary>
+/// <remarks>Ids are random and never reused, so the oldest entries can be forgotten.</remarks>
 internal sealed class PeerIdentities
 {
     private const int Limit = 65_536;
@@ -21,8 +22,8 @@ internal sealed class PeerIdentities
         }
     }
 
-    /// <summary>Returns the name in a node's certificate; null if the node has none, or if its first connection had no
-    /// encryption: another node may have opened that one under this id.</summary>
+    /// <summary>Returns the name in a node's certificate. Returns null if there is no name, or if the node's first
+    /// connection was unencrypted, because an impostor could have opened that connection.</summary>
     public string? NameOf(NodeId id)
     {
         lock (_gate)
@@ -31,10 +32,11 @@ internal sealed class PeerIdentities
         }
     }
 
-    /// <summary>Compares the proof of a peer with that of the same node before, and remembers it.</summary>
+    /// <summary>Checks that a peer has the same identity as in earlier connections with its id, and records
+    /// it.</summary>
     /// <param name="id">The id that the peer claims.</param>
     /// <param name="proof">The proof of its connection.</param>
-    /// <returns>The reason to refuse it; null if there is none.</returns>
+    /// <returns>The reason to refuse the peer; null if there is none.</returns>
     public string? Check(NodeId id, PeerProof proof)
     {
         lock (_gate)

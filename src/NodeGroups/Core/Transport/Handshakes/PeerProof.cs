@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The proof of a peer's identity that the encryption of its connection gives.</summary>
+/// <summary>The result of authenticating a connection's peer: the identity and key that TLS has verified, or the reason
+/// to refuse the peer.</summary>
 internal sealed record PeerProof
 {
     /// <summary>The key id of a connection without encryption.</summary>
@@ -15,26 +16,28 @@ internal sealed record PeerProof
     /// <see cref="Plain"/> without encryption.</summary>
     public string KeyId { get; init; } = Plain;
 
-    /// <summary>Gets a text that stands for the key or authorities that this node used; empty without them.</summary>
+    /// <summary>Gets the fingerprint of the credentials that this node used for the connection; empty without
+    /// encryption.</summary>
     public string Basis { get; init; } = string.Empty;
 
-    /// <summary>Gets what a renewed certificate of the peer must keep; null without one. Not printable.</summary>
+    /// <summary>Gets the identity that the peer must keep when it renews its certificate; null without a certificate.
+    /// It is not safe to print.</summary>
     public string? Identity { get; init; }
 
     /// <summary>Gets the name in the peer's certificate; null without one.</summary>
     public string? Name { get; init; }
 
-    /// <summary>Gets the DNS names and URIs in the peer's certificate. Not printable.</summary>
+    /// <summary>Gets the DNS names and URIs in the peer's certificate. They are not safe to print.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
-    /// <summary>Gets whether the peer was admitted by a name that certificates of other services may have,
-    /// too.</summary>
+    /// <summary>Gets whether the peer was admitted only by a name that unrelated services may also have, such as
+    /// <c>localhost</c>.</summary>
     public bool SharesNameByChance { get; init; }
 
     /// <summary>Gets the node id in the peer's certificate; none if it has none.</summary>
     public NodeId Id { get; init; }
 
-    /// <summary>Gets the time at which the peer's certificate expires, or one that it comes from.</summary>
+    /// <summary>Gets the earliest expiry in the peer's certificate chain.</summary>
     public DateTimeOffset Ends { get; init; } = DateTimeOffset.MaxValue;
 
     /// <summary>Gets the reason to refuse the peer; null if it is accepted.</summary>

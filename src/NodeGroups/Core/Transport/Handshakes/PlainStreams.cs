@@ -2,10 +2,9 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Uses sockets without encryption.</summary>
+/// <summary>Provides unencrypted streams for the connections of a node.</summary>
 internal sealed class PlainStreams : IStreamUpgrade
 {
-    /// <summary>Gets the only instance.</summary>
     public static PlainStreams Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -1,13 +1,12 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Keeps the latest refused connections whose cause is a setting, one for each peer and cause.
-/// Thread-safe.</summary>
+/// <summary>Keeps the latest connection refusals that point to a configuration mistake, for the node's status. It has
+/// one entry for each peer and cause. Thread-safe.</summary>
 internal sealed class RefusalHistory(TimeProvider time)
 {
-    /// <summary>The number of kept refusals.</summary>
     public const int Limit = 8;
 
-    /// <summary>A text that names no cause, and so replaces no other.</summary>
+    /// <summary>A text that names no cause, so it never replaces an entry's more specific text.</summary>
     public const string EndedDuringTls =
         "the peer closed the connection during the TLS handshake. If it is a node, it has shut down or is overloaded.";
 
@@ -15,7 +14,7 @@ internal sealed class RefusalHistory(TimeProvider time)
     private static readonly TimeSpan s_kept = TimeSpan.FromHours(1);
     private readonly Lock _gate = new();
 
-    /// <summary>The latest is the last.</summary>
+    /// <summary>The refusals, oldest first.</summary>
     private readonly List<Refusal> _refusals = [];
 
     /// <summary>Gets the refusals of the last hour, the latest first.</summary>
@@ -35,8 +34,8 @@ internal sealed class RefusalHistory(TimeProvider time)
         }
     }
 
-    /// <summary>Adds a refusal. Port scans, health checks and reached limits need no other settings, so they are not
-    /// kept.</summary>
+    /// <summary>Adds a refusal. Port scans, health checks and reached limits are ignored, because they are not
+    /// configuration mistakes.</summary>
     public void Add(string peer, TransportFailureReason reason, string text)
     {
         if (reason is not (TransportFailureReason.NotEncrypted or TransportFailureReason.NotTrusted
@@ -49,7 +48,7 @@ internal sealed class RefusalHistory(TimeProvider time)
 
         lock (_gate)
         {
-            // Some texts have the time.
+            // Do not compare the texts, because some contain the current time.
             int known = _refusals.FindIndex(one => one.Peer == peer && one.Reason == reason);
             int count = known < 0 ? 0 : _refusals[known].Count;
             text = known >= 0 && text == EndedDuringTls ? _refusals[known].Text : text;
@@ -63,7 +62,8 @@ internal sealed class RefusalHistory(TimeProvider time)
         }
     }
 
-    /// <summary>Removes a refusal, as the peer has found another way: it may try encryption first.</summary>
+    /// <summary>Removes a refusal after the peer has connected. For example, a peer may try TLS first and then connect
+    /// without it.</summary>
     public void Forget(string peer, TransportFailureReason reason)
     {
         lock (_gate)

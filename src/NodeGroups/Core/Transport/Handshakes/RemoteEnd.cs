@@ -3,9 +3,9 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The other end of an accepted connection.</summary>
+/// <summary>The remote end of an accepted TCP connection.</summary>
 /// <param name="EndPoint">Its address and port.</param>
-/// <param name="Host">The address by which its host is counted.</param>
+/// <param name="Host">The address that identifies its host for per-host limits.</param>
 internal sealed record RemoteEnd(IPEndPoint EndPoint, IPAddress Host)
 {
     /// <exception cref="SocketException">The connection has ended.</exception>
@@ -15,11 +15,11 @@ internal sealed record RemoteEnd(IPEndPoint EndPoint, IPAddress Host)
         return new RemoteEnd(remote, FindHost(remote.Address, ((IPEndPoint)socket.LocalEndPoint!).Address));
     }
 
-    /// <summary>Returns the address by which the host at the other end of a connection is counted.</summary>
+    /// <summary>Returns the address that identifies the remote host for per-host limits.</summary>
     /// <param name="remote">The address of the other end.</param>
     /// <param name="own">The address of this end. A connection within a machine has it at both ends.</param>
-    /// <returns>Loopback for this machine. The IPv6 addresses with the same first 64 bits count as one, as a host can
-    /// have them all.</returns>
+    /// <returns>Loopback for this machine. For a global IPv6 address, its /64 prefix, because one host can own the
+    /// whole prefix.</returns>
     public static IPAddress FindHost(IPAddress remote, IPAddress own)
     {
         if (remote.Equals(own))
