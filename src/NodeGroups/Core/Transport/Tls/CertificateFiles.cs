@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>A certificate, with the file and line at which it stands.</summary>
+/// <summary>A certificate with the file and line from which it was read, for error messages.</summary>
 internal sealed record FiledCertificate(X509Certificate2 Certificate, string Place);
 
 /// <summary>Reads certificates from PEM files.</summary>
@@ -31,9 +31,9 @@ internal static class CertificateFiles
         throw new InvalidDataException($"{path} contains no certificate in PEM format.{instead}");
     }
 
-    /// <summary>Returns a certificate whose private key TLS can use: on Windows it may not live in memory
-    /// only.</summary>
-    /// <exception cref="InvalidDataException">Windows has no place for the key.</exception>
+    /// <summary>Returns a certificate whose private key TLS can use. On Windows, TLS cannot use a key that exists only
+    /// in memory.</summary>
+    /// <exception cref="InvalidDataException">Windows cannot store the key.</exception>
     public static X509Certificate2 MakeUsable(X509Certificate2 certificate)
     {
         if (!OperatingSystem.IsWindows())
@@ -48,7 +48,8 @@ internal static class CertificateFiles
         }
     }
 
-    /// <summary>Stores a key in the user's profile, or with the machine's keys if the process has none.</summary>
+    /// <summary>Stores a key in the user's profile, or in the machine's key store if the process has no
+    /// profile.</summary>
     /// <exception cref="InvalidDataException">Neither is possible.</exception>
     public static X509Certificate2 StoreKey(Func<X509KeyStorageFlags, X509Certificate2> load)
     {
@@ -75,7 +76,7 @@ internal static class CertificateFiles
 
     private static X509Certificate2 Load(PemBlock block)
     {
-        // The first form may say that a certificate is not to be trusted, so its additions cannot be dropped unread.
+        // A TRUSTED CERTIFICATE block may mark its certificate as distrusted, so its extra data cannot be ignored.
         string? converter = block.Label switch
         {
             "TRUSTED CERTIFICATE" => "openssl x509",

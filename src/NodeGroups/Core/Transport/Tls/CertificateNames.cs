@@ -4,7 +4,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Reads the names for which a certificate stands.</summary>
+/// <summary>Reads and compares the names in a certificate: its common name, DNS names and URIs.</summary>
 internal static class CertificateNames
 {
     private const string NodePrefix = "urn:nodegroups:node:";
@@ -12,7 +12,7 @@ internal static class CertificateNames
     private const int DnsTag = 2;
     private const int UriTag = 6;
 
-    /// <summary>Returns how a certificate names a node's id.</summary>
+    /// <summary>Returns the URI that represents a node id in a certificate.</summary>
     public static Uri UriOf(NodeId id) => new(NodePrefix + id.ToString());
 
     /// <summary>Returns the id of the node that a certificate was issued to, or none when it names no id.</summary>
@@ -27,7 +27,7 @@ internal static class CertificateNames
     public static IReadOnlyList<string> Read(X509Certificate2 certificate) =>
         Read(certificate.Extensions.Where(e => e.Oid?.Value == "2.5.29.17").Select(extension => extension.RawData));
 
-    /// <summary>Returns the names in the content of some extensions.</summary>
+    /// <summary>Returns the DNS names and URIs in encoded subject alternative name extensions.</summary>
     public static IReadOnlyList<string> Read(IEnumerable<byte[]> extensions)
     {
         List<string> names = [];
@@ -71,30 +71,32 @@ internal static class CertificateNames
         return Read(certificate).Where(IsUri).Distinct().ToArray() is [string only] ? only : null;
     }
 
-    /// <summary>Returns what makes a certificate that of one member, and must stay in a renewal.</summary>
-    /// <remarks>Without a caller name, nothing shows which of the names is the member's own and which it shares with
-    /// others. So all of them count, in any order.</remarks>
+    /// <summary>Returns the identity of the member that a certificate belongs to. A renewal must keep this
+    /// identity.</summary>
+    /// <remarks>Without a caller name, it is unknown which name is unique to the member. So the identity consists of
+    /// all names, in any order.</remarks>
     public static string IdentityOf(X509Certificate2 certificate) => CallerNameOf(certificate) is { } name
         ? $"name {name}"
         : $"subject [{certificate.Subject}] with {Join(Read(certificate))}";
 
-    /// <summary>Returns the same text for the same names in any order.</summary>
+    /// <summary>Joins names into a canonical text that does not depend on their order.</summary>
     public static string Join(IEnumerable<string> names) => string.Join(
         ", ",
         names.Select(static name => IsUri(name) ? name : name.ToLowerInvariant())
             .Distinct().Order(StringComparer.Ordinal));
 
-    /// <summary>Returns whether one of some names fits one of some patterns: the same name, or <c>*.</c> for one
-    /// label of a DNS name. Case counts only in the path of a URI.</summary>
+    /// <summary>Returns whether any name matches any pattern. A pattern is a name, in which a leading <c>*.</c> matches
+    /// one DNS label. Only the path of a URI is case-sensitive.</summary>
     public static bool Match(IEnumerable<string> names, IReadOnlyCollection<string> patterns) =>
         names.Any(name => patterns.Any(pattern => Fits(name, pattern) && PathOf(name) == PathOf(pattern)
             && IsUri(name) == IsUri(pattern)));
 
-    /// <summary>Returns whether names fit in any case, which released clusters without PeerNames rely on.</summary>
+    /// <summary>Matches names case-insensitively, even in URI paths. Existing clusters without PeerNames rely on
+    /// this.</summary>
     public static bool MatchLoosely(IEnumerable<string> names, IReadOnlyCollection<string> patterns) =>
         names.Any(name => patterns.Any(pattern => Fits(name, pattern)));
 
-    /// <summary>Returns whether names fit by one that says something: any machine is <c>localhost</c>.</summary>
+    /// <summary>Matches names but ignores <c>localhost</c>, which any machine may have.</summary>
     public static bool MatchBeyondLocalhost(IEnumerable<string> names, IReadOnlyCollection<string> patterns) => Match(
         names.Where(static name => name.ToUpperInvariant() is not ("LOCALHOST" or "LOCALHOST.LOCALDOMAIN")), patterns);
 
@@ -111,7 +113,7 @@ internal static class CertificateNames
 
     private static bool IsUri(string name) => name.Contains(':', StringComparison.Ordinal);
 
-    /// <summary>Returns what follows the scheme and host of a URI; nothing for a DNS name.</summary>
+    /// <summary>Returns the path of a URI; empty for a DNS name.</summary>
     private static string PathOf(string name) => name.Split(':', 2) switch
     {
         [_, ['/', '/', .. string hostAndPath]] => hostAndPath.Split('/', 2) is [_, string path] ? path : string.Empty,

@@ -5,22 +5,23 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Keeps a node's credentials current: reads changed files again, and renews the certificate that it issues to
-/// itself. Thread-safe.</summary>
+/// <summary>Keeps a node's TLS credentials current. It reloads changed key and certificate files, and renews the
+/// certificate that the node issues to itself from a cluster key. Thread-safe.</summary>
 internal sealed class CredentialStore : IDisposable
 {
-    /// <summary>How many peers are named that were admitted by chance. A few show the problem.</summary>
+    /// <summary>The maximum number of peers for which <see cref="WarnOfChance"/> logs a warning.</summary>
     private const int ChanceLimit = 8;
 
-    /// <summary>How often files are looked at. Mounted secrets change by a link, which file watchers miss.</summary>
+    /// <summary>How often the files are polled. File watchers miss changes of mounted secrets, which swap a symbolic
+    /// link.</summary>
     public static readonly TimeSpan FileInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>Clocks may be a day wrong.</summary>
+    /// <summary>The tolerated clock skew between nodes.</summary>
     private static readonly TimeSpan s_clockTolerance = TimeSpan.FromDays(1);
 
     private static readonly TimeSpan s_validity = TimeSpan.FromDays(7);
 
-    /// <summary>How long before the end of the user's own certificate the node warns at most.</summary>
+    /// <summary>The longest time before the expiry of a user-supplied certificate at which the node warns.</summary>
     private static readonly TimeSpan s_endWarning = TimeSpan.FromDays(7);
     private readonly Lock _gate = new();
     private readonly TransportContext _context;
@@ -37,12 +38,12 @@ internal sealed class CredentialStore : IDisposable
     private int _isReading;
     private bool _hasFailed;
 
-    /// <summary>Reads the keys or certificates and makes the first credentials.</summary>
+    /// <summary>Reads the keys or certificates and creates the first credentials.</summary>
     /// <param name="context">The node.</param>
     /// <param name="security">Where its keys or certificates are.</param>
     /// <param name="logger">The log.</param>
-    /// <param name="isMember">False for a program that only dials. Its certificate may be for clients only, or of an
-    /// authority that only the members accept; they tell it at once if they refuse it.</param>
+    /// <param name="isMember">False for a program that only dials. Its certificate may be client-only, or come from an
+    /// authority that only the members trust. A member that refuses it replies with the reason.</param>
     /// <exception cref="NodeOptionsException">A key or certificate is missing or not valid.</exception>
     public CredentialStore(TransportContext context, ClusterSecurity security, ILogger logger, bool isMember = true)
     {
@@ -63,7 +64,7 @@ internal sealed class CredentialStore : IDisposable
         }
         catch (InvalidOperationException exception) when (Environment.GetEnvironmentVariable("HOME") is null or "")
         {
-            // The runtime looks for certificates there. Containers often run as a user without an account.
+            // The runtime looks for certificates under HOME. Containers often run as a user without an account.
             throw new NodeOptionsException(
                 "Encryption needs a home folder, but the user of this process has none. Set the environment variable "
                 + "HOME to any path.",
@@ -83,7 +84,7 @@ internal sealed class CredentialStore : IDisposable
     /// <summary>Gets the time by the node's clock.</summary>
     public DateTimeOffset Now => _context.TimeProvider.GetUtcNow();
 
-    /// <summary>Gets what the node shows and accepts now.</summary>
+    /// <summary>Gets the current credentials. A self-issued certificate is renewed first if it is due.</summary>
     public Credentials Current
     {
         get
@@ -100,8 +101,8 @@ internal sealed class CredentialStore : IDisposable
         }
     }
 
-    /// <summary>Gets why peers must refuse the user's own certificate now, with file and date; null if they need
-    /// not.</summary>
+    /// <summary>Gets why peers must reject the user-supplied certificate at this time, with file and date; null if it
+    /// is valid.</summary>
     public string? Problem
     {
         get
@@ -113,7 +114,7 @@ internal sealed class CredentialStore : IDisposable
         }
     }
 
-    /// <summary>Uses the files again if they have changed and it is time to look.</summary>
+    /// <summary>Reloads changed files if the polling interval has passed.</summary>
     /// <param name="peers">The proofs of the open connections. They are read only if a file has changed.</param>
     public void Refresh(IEnumerable<PeerProof> peers)
     {
@@ -123,9 +124,9 @@ internal sealed class CredentialStore : IDisposable
         }
     }
 
-    /// <summary>Uses the files again if they have changed.</summary>
-    /// <remarks>A file on a network may take long to read. Handshakes do not wait for it, and a second look does not
-    /// start meanwhile.</remarks>
+    /// <summary>Reloads the files if they have changed.</summary>
+    /// <remarks>Reading from a network share may be slow. It does not block handshakes, and only one reload runs at a
+    /// time.</remarks>
     public void ReadAgain(IEnumerable<PeerProof> peers)
     {
         if (Interlocked.Exchange(ref _isReading, 1) == 1)
@@ -166,7 +167,7 @@ internal sealed class CredentialStore : IDisposable
         }
     }
 
-    /// <summary>Warns once of a peer that shares only a name that says nothing about its cluster.</summary>
+    /// <summary>Warns once about a peer that was admitted only by a generic name, such as <c>localhost</c>.</summary>
     public void WarnOfChance(PeerProof proof)
     {
         if (!proof.SharesNameByChance)
@@ -196,7 +197,8 @@ internal sealed class CredentialStore : IDisposable
         or InvalidDataException or FormatException or CryptographicException or ArgumentException
         or NotSupportedException;
 
-    /// <summary>New credentials are used only as a whole: a file that is half written changes nothing.</summary>
+    /// <summary>Replaces the credentials only if all new files are valid, so a half-written file changes
+    /// nothing.</summary>
     private bool TryReplace(Content content, IReadOnlyList<PeerProof> peers)
     {
         try
@@ -208,7 +210,7 @@ internal sealed class CredentialStore : IDisposable
                 throw new InvalidDataException(problem);
             }
 
-            _previous?.Dispose(); // Handshakes may still use the current ones.
+            _previous?.Dispose(); // Handshakes may still use the current credentials.
             _previous = _current;
             _current = created;
             _content = content;
@@ -222,7 +224,8 @@ internal sealed class CredentialStore : IDisposable
         }
     }
 
-    /// <summary>Returns why the running cluster would refuse credentials that are valid in themselves.</summary>
+    /// <summary>Returns why the running cluster would reject otherwise valid credentials; null if it would accept
+    /// them.</summary>
     private string? FindBreak(Credentials created, IReadOnlyList<PeerProof> peers)
     {
         if (_security.Source is CertificateSource)
@@ -238,7 +241,7 @@ internal sealed class CredentialStore : IDisposable
 
     private void LogUse() => TransportLog.Secured(_logger, DescribeSource(), DescribeAccepted());
 
-    /// <summary>Names the certificate itself, so that the line of a renewal differs from the one before.</summary>
+    /// <summary>Describes the source with the certificate's serial number, so that the log shows a renewal.</summary>
     private string DescribeSource() => _security.Source is CertificateSource
         ? $"{_security} (serial number {_current.Own.TargetCertificate.SerialNumber}, names "
             + $"{Credentials.Quote(string.Join(", ", _current.OwnNames))})"
@@ -247,8 +250,8 @@ internal sealed class CredentialStore : IDisposable
     private string DescribeAccepted() =>
         $"{(_current.KeyIds.Count > 0 ? "key ID" : "a certificate from")} {string.Join(" or ", _current.AcceptedKeys)}";
 
-    /// <summary>Warns once a day when the user's own certificate is about to expire. Until then, it should have been
-    /// replaced: short-lived ones are so after two thirds of their time.</summary>
+    /// <summary>Warns daily during the last quarter of a user-supplied certificate's lifetime, but for at most a week.
+    /// Short-lived certificates are normally renewed earlier, after two thirds of their lifetime.</summary>
     private void WarnOfEnd()
     {
         X509Certificate2 own = _current.Own.TargetCertificate;
@@ -261,7 +264,7 @@ internal sealed class CredentialStore : IDisposable
         }
     }
 
-    /// <summary>Warns of secret files that every user can read, once for each mode of a file.</summary>
+    /// <summary>Warns about world-readable secret files, once for each file and mode.</summary>
     private void WarnOfReaders()
     {
         foreach (string file in SecretFiles().Where(File.Exists))
@@ -305,7 +308,7 @@ internal sealed class CredentialStore : IDisposable
         X509Certificate2Collection roots = [.. authorities.Select(static authority => authority.Certificate)];
         return new Credentials
         {
-            // Peers have the authority. Windows would keep one that is passed here in a store, for good.
+            // Peers already have the authority. If it were passed here, Windows would store it permanently.
             Own = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true),
             Authorities = roots,
             KeyIds = [.. authorities.Select(static authority => authority.KeyId)],
@@ -319,7 +322,7 @@ internal sealed class CredentialStore : IDisposable
     {
         List<FiledCertificate> own = CertificateFiles.Parse(files.Certificate, content.Certificate);
 
-        // As with keys, the status reports the first as the one in use.
+        // Put this node's own issuer first, because the status reports the first entry as the one in use.
         List<FiledCertificate> authorities = [.. CertificateFiles.Parse(files.Authority, content.Authority)
             .OrderByDescending(authority => own.Any(one => one.Certificate.Issuer == authority.Certificate.Subject))];
         X509Certificate2 certificate = CertificateFiles.MakeUsable(PrivateKeyFile.Attach(own, files.Key, content.Key));
@@ -357,6 +360,7 @@ internal sealed class CredentialStore : IDisposable
         }
     }
 
-    /// <summary>What was read from a key file, or from the files of a certificate.</summary>
+    /// <summary>The raw content of a node's key file or certificate files, which is compared to detect
+    /// changes.</summary>
     private readonly record struct Content(string Keys, CertificateContent? Certificates);
 }

@@ -4,8 +4,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The certificate that a node shows to its peers, and the keys that it accepts. Immutable; replaced
-/// when keys or certificates change.</summary>
+/// <summary>A node's TLS certificate, and the authorities and names by which it validates its peers' certificates.
+/// Immutable; replaced when keys or certificates change.</summary>
 internal sealed class Credentials : IDisposable
 {
     /// <summary>Gets this node's certificate with its private key.</summary>
@@ -14,33 +14,34 @@ internal sealed class Credentials : IDisposable
     /// <summary>Gets the name by which handlers know this node; null if its certificate has none.</summary>
     public string? OwnCallerName => CallerNameOf(Own.TargetCertificate);
 
-    /// <summary>Gets the authorities from which peers' certificates must come.</summary>
+    /// <summary>Gets the trusted certificate authorities.</summary>
     public required X509Certificate2Collection Authorities { get; init; }
 
-    /// <summary>Gets the ids of the accepted cluster keys, the node's own first; empty for certificates of the
-    /// user's.</summary>
+    /// <summary>Gets the ids of the accepted cluster keys, the node's own first; empty for user-supplied
+    /// certificates.</summary>
     public IReadOnlyList<string> KeyIds { get; init; } = [];
 
-    /// <summary>Gets what stands for each accepted key or authority in the log and in the node's status.</summary>
+    /// <summary>Gets a label for each accepted key or authority, for the log and the node's status.</summary>
     public IEnumerable<string> AcceptedKeys => KeyIds.Count > 0
         ? KeyIds
         : Authorities.Select(static authority => PrintableText.From(authority.Subject));
 
-    /// <summary>Gets the names of which a peer's certificate must have one, as the user set them.</summary>
+    /// <summary>Gets the configured names, of which a peer's certificate must have at least one.</summary>
     public IReadOnlyList<string> PeerNames { get; init; } = [];
 
-    /// <summary>Gets the names in the user's own certificate. Without <see cref="PeerNames"/>, a peer must share
-    /// one.</summary>
+    /// <summary>Gets the names in the user-supplied certificate. Without <see cref="PeerNames"/>, a peer must share one
+    /// of them.</summary>
     public IReadOnlyList<string> OwnNames { get; init; } = [];
 
     /// <summary>Gets the certificates in the user's files, the node's own first.</summary>
     public IReadOnlyList<FiledCertificate> Files { get; init; } = [];
 
-    /// <summary>Gets a text that changes with the node's own key or names, or the accepted authorities: connections
-    /// made with others are out of date.</summary>
+    /// <summary>Gets a fingerprint of the node's own key, or of its names and authorities. A connection that was made
+    /// with another fingerprint is outdated.</summary>
     public required string Basis { get; init; }
 
-    /// <summary>Gets when the node issued its certificate. If the clock is earlier, it was wrong then.</summary>
+    /// <summary>Gets when the node issued its own certificate. A time in the future means that the clock was
+    /// wrong.</summary>
     public DateTimeOffset IssuedAt { get; init; } = DateTimeOffset.MinValue;
 
     /// <summary>Gets when the node needs a new certificate.</summary>
@@ -49,8 +50,8 @@ internal sealed class Credentials : IDisposable
     /// <summary>Releases the private key, which is a file on Windows. Open connections do not need it.</summary>
     public void Dispose() => Own.TargetCertificate.Dispose();
 
-    /// <summary>Returns whether a connection is as a new one would be: each side shows its present key, and the peer's
-    /// certificate has not ended.</summary>
+    /// <summary>Returns whether a connection is up to date: this node's credentials are unchanged, the peer's key is
+    /// still accepted, and its certificate has not expired.</summary>
     public bool IsCurrent(PeerProof proof, DateTimeOffset now) => proof.KeyId == PeerProof.Plain
         || (proof.Ends > now && proof.Basis == Basis && (KeyIds.Count == 0 || KeyIds.Contains(proof.KeyId)));
 
@@ -70,9 +71,9 @@ internal sealed class Credentials : IDisposable
         return policy;
     }
 
-    /// <summary>Judges the certificate that a peer showed.</summary>
-    /// <param name="certificate">The certificate; null when it showed none.</param>
-    /// <param name="chain">The certificates between it and an authority, with what is wrong with them.</param>
+    /// <summary>Validates the certificate that a peer presented.</summary>
+    /// <param name="certificate">The certificate; null if the peer presented none.</param>
+    /// <param name="chain">The chain that TLS has built, with its errors.</param>
     /// <param name="now">The time at which the chain was checked.</param>
     public PeerProof Judge(X509Certificate2? certificate, X509Chain? chain, DateTimeOffset now)
     {
@@ -160,8 +161,8 @@ internal sealed class Credentials : IDisposable
         ? CertificateNames.Match(names, PeerNames)
         : OwnNames.Count == 0 || CertificateNames.MatchLoosely(names, OwnNames);
 
-    /// <summary>Returns the printable caller name of a certificate. A tab does not become a space, which would give
-    /// the name of another member.</summary>
+    /// <summary>Returns the printable caller name of a certificate. A tab must not become a space, because the result
+    /// could be another member's name.</summary>
     private static string? CallerNameOf(X509Certificate2 certificate) =>
         CertificateNames.CallerNameOf(certificate) is { } name
             ? PrintableText.From(name.Replace('\t', '\ufffd'))
@@ -186,7 +187,7 @@ internal sealed class Credentials : IDisposable
             .Select(issuer => $"depends on {Quote(issuer.Subject)}, which {DescribeTime(issuer, now)}").FirstOrDefault()
         ?? "is not valid at the current time";
 
-    /// <summary>Quotes a name that the peer chose, or its beginning.</summary>
+    /// <summary>Quotes a name that the peer chose, truncated to 200 characters.</summary>
     public static string Quote(string name) =>
         PrintableText.From(name.Length <= 200 ? $"'{name}'" : $"'{name[..200]}...'");
 

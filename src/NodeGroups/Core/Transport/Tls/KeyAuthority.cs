@@ -8,8 +8,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The certificate authority that follows from a cluster key: every node derives the same one, so each can
-/// issue its own certificate, and all accept it.</summary>
+/// <summary>The certificate authority that is derived from a cluster key. Every node derives the same authority, so
+/// each can issue its own TLS certificate, which all others accept.</summary>
 internal sealed class KeyAuthority : IDisposable
 {
     private const string NamePrefix = "nodegroups ";
@@ -44,12 +44,13 @@ internal sealed class KeyAuthority : IDisposable
             new DateTimeOffset(2100, 1, 1, 0, 0, 0, TimeSpan.Zero),
             NewSerialNumber());
 
-        // Each process signs an authority of its own: name and key agree, the serial numbers do not.
+        // Each process signs its own copy of the authority. The copies share name and key, but not serial numbers, so
+        // refer to the issuer by its key.
         _issuer = X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier(identifier);
     }
 
-    /// <summary>Gets 8 hexadecimal digits that stand for the key in this cluster: all that logs may show of
-    /// it.</summary>
+    /// <summary>Gets 8 hexadecimal digits that identify the key in this cluster. Logs may show nothing else about the
+    /// key.</summary>
     public string KeyId { get; }
 
     /// <summary>Gets the authority's own certificate.</summary>
@@ -66,11 +67,7 @@ internal sealed class KeyAuthority : IDisposable
             : null;
     }
 
-    /// <summary>Issues a certificate for a node.</summary>
-    /// <param name="name">The node's name.</param>
-    /// <param name="id">The node's id, which the certificate proves.</param>
-    /// <param name="from">From when it is valid.</param>
-    /// <param name="to">Until when it is valid.</param>
+    /// <summary>Issues a certificate that proves a node's name and id.</summary>
     public X509Certificate2 Issue(string name, NodeId id, DateTimeOffset from, DateTimeOffset to)
     {
         X500DistinguishedNameBuilder subject = new();

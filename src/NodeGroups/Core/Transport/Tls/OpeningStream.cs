@@ -1,14 +1,14 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Keeps the first bytes of a connection, as they tell which protocol the other end speaks. Limits what TLS
-/// reads before the other end has proved who it is.</summary>
+/// <summary>Wraps a connection and records its first bytes, which reveal the other end's protocol. It also limits how
+/// much TLS may read from an unauthenticated peer.</summary>
 internal sealed class OpeningStream(Stream inner) : Stream
 {
-    /// <summary>The limit of bytes until the protocol is known. A chain of five large certificates has about
+    /// <summary>The maximum number of bytes to read before authentication. A chain of five large certificates has about
     /// 15,000.</summary>
     public const int Limit = 32 * 1024;
 
-    /// <summary>Enough for a refusal in plain text.</summary>
+    /// <summary>The number of recorded bytes, enough for an unencrypted reject message.</summary>
     private const int Kept = 600;
 
     private byte[]? _opening = new byte[Kept];
@@ -34,7 +34,7 @@ internal sealed class OpeningStream(Stream inner) : Stream
     /// <summary>Gets the first bytes received so far.</summary>
     public ReadOnlySpan<byte> Opening => _opening.AsSpan(0, _received);
 
-    /// <summary>Receives the first byte; reading returns it again.</summary>
+    /// <summary>Peeks at the first byte. The next read returns it again.</summary>
     /// <exception cref="EndOfStreamException">The other side closed the connection instead.</exception>
     public async ValueTask<byte> ReceiveFirstAsync(CancellationToken cancellationToken)
     {
@@ -43,7 +43,7 @@ internal sealed class OpeningStream(Stream inner) : Stream
         return _opening![0];
     }
 
-    /// <summary>Keeps no more bytes: the protocol is known.</summary>
+    /// <summary>Stops recording and lifts the limit, because the protocol is known.</summary>
     public void Forget()
     {
         _isKnown = true;

@@ -3,17 +3,19 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Judges a node's own certificate as a peer with the same files would.</summary>
+/// <summary>Validates a node's own certificate as a peer with the same files would, so that mistakes are reported when
+/// the files are loaded.</summary>
 internal static class OwnCertificateCheck
 {
-    /// <summary>The limit of bytes in the node's own certificates. The rest of the handshake needs some, too.</summary>
+    /// <summary>The maximum size of the node's certificate chain, which leaves space for the rest of the TLS
+    /// handshake.</summary>
     private const int ChainLimit = OpeningStream.Limit * 3 / 4;
 
     /// <summary>A node both listens and dials.</summary>
     private static readonly (string Name, string Usage)[] s_roles =
         [("server", "1.3.6.1.5.5.7.3.1"), ("client", "1.3.6.1.5.5.7.3.2")];
 
-    /// <summary>Checks what even a program needs that only dials.</summary>
+    /// <summary>Performs the checks that apply even to a program that only dials.</summary>
     /// <exception cref="InvalidDataException">The certificate is too large, or has no name.</exception>
     public static void ThrowIfUnusable(Credentials credentials, CertificateSource files)
     {
@@ -34,7 +36,7 @@ internal static class OwnCertificateCheck
         }
     }
 
-    /// <summary>Checks that a peer would accept the certificate, whichever of the two dials.</summary>
+    /// <summary>Checks that a peer would accept the certificate, both as a server and as a client.</summary>
     /// <exception cref="InvalidDataException">It would not; the message names file, line and cause.</exception>
     public static void Prove(Credentials credentials, CertificateSource files, DateTimeOffset now)
     {
@@ -64,7 +66,8 @@ internal static class OwnCertificateCheck
         }
     }
 
-    /// <summary>Follows the certificate that a node shows to the authorities of a judge.</summary>
+    /// <summary>Builds the chain from the certificate of <paramref name="shown"/> to the authorities of
+    /// <paramref name="judge"/>.</summary>
     public static TrustPath FindPath(Credentials shown, Credentials judge, DateTimeOffset now, string? usage = null)
     {
         X509ChainPolicy policy = judge.CreatePolicy(now);
@@ -77,8 +80,8 @@ internal static class OwnCertificateCheck
         return TrustPath.Find(shown.Own.TargetCertificate, policy);
     }
 
-    /// <summary>Returns which of the certificates that the node's own depends on is out of date, with file and date;
-    /// null if none is.</summary>
+    /// <summary>Describes the certificate in the node's chain that is expired or not yet valid, with file and date;
+    /// null if there is none.</summary>
     public static string? FindLapse(Credentials credentials, DateTimeOffset now)
     {
         if (credentials.Files.All(one => Credentials.DescribeTime(one.Certificate, now) is null))

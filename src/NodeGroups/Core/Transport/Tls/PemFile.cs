@@ -29,13 +29,14 @@ internal sealed record PemBlock(string Label, string Body, string Place)
         }
     }
 
-    /// <summary>Returns no body: it may be a private key.</summary>
+    /// <summary>Omits the body, which may be a private key.</summary>
     public override string ToString() => Place;
 }
 
-/// <summary>Finds the certificates and keys in a file that may have been joined from several.</summary>
-/// <remarks>The runtime's reader skips what it does not understand, such as a block that follows another without a line
-/// end. Here, each marker gives a block or an error.</remarks>
+/// <summary>Parses a PEM file into its certificates and keys. The file may be a concatenation of several
+/// files.</summary>
+/// <remarks>The runtime's parser silently skips what it does not understand, such as a block that follows another
+/// without a line break. Here, each marker results in a block or an error.</remarks>
 internal static partial class PemFile
 {
     private const string FirstMarker = "-----BEGIN CERTIFICATE";
@@ -43,7 +44,7 @@ internal static partial class PemFile
     private const string MarkerWords = "(?:(?<begin>BEGIN)|END) "
         + "(?<label>(?:X509 |TRUSTED )?CERTIFICATE(?! REQUEST)|(?:[A-Z]+ )?PRIVATE KEY|PKCS7)";
 
-    /// <summary>"-----BEGIN" in base64, as the values of a Kubernetes secret start.</summary>
+    /// <summary>"-----BEGIN" in base64, as in an undecoded Kubernetes secret.</summary>
     private const string EncodedMarker = "LS0tLS1CRUdJT";
 
     /// <summary>Returns the blocks of a file.</summary>
@@ -52,7 +53,7 @@ internal static partial class PemFile
     /// <exception cref="InvalidDataException">A block is not whole, or a part of the file is not PEM.</exception>
     public static List<PemBlock> Parse(string path, string bytes)
     {
-        // Blocks are ASCII. Without its zeros, UTF-16 or UTF-32 is ASCII too, even where a file changes its encoding.
+        // Blocks are ASCII. Removing NULs turns UTF-16 and UTF-32 into ASCII, even in a file with mixed encodings.
         string text = bytes.Replace("\0", string.Empty, StringComparison.Ordinal)
             .Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         List<PemBlock> blocks = [];
@@ -83,8 +84,8 @@ internal static partial class PemFile
         return blocks;
     }
 
-    /// <summary>Matches a marker even with some of its dashes missing, so that a damaged one is not taken for a
-    /// comment. Without any dash it has to fill its line, as comments have such words, too.</summary>
+    /// <summary>Matches a BEGIN or END marker even if dashes are missing, so that a damaged marker is not mistaken for
+    /// a comment. A marker without any dash must fill its line, because comments may contain the same words.</summary>
     [GeneratedRegex(
         $@"-{{1,5}}{MarkerWords}-{{0,5}}|(?<![A-Z]){MarkerWords}-{{1,5}}|^[ \t]*{MarkerWords}[ \t]*$",
         RegexOptions.Multiline)]
@@ -94,11 +95,12 @@ internal static partial class PemFile
     [GeneratedRegex(@"0(?:\x82[\s\S]{1,2}|\x81[\s\S]|\x80)[0\x02\x06]|\A0[\s\S]\x02\x01")]
     private static partial Regex BinaryStart { get; }
 
-    /// <summary>Matches a first marker that ends early.</summary>
+    /// <summary>Matches a truncated BEGIN marker.</summary>
     [GeneratedRegex(@"-----B[A-Z ]*(?=\n|-----|\z)")]
     private static partial Regex MarkerStart { get; }
 
-    /// <summary>Text between blocks is a comment, unless it is a certificate or key that would be lost.</summary>
+    /// <summary>Throws if the text between two blocks contains a certificate or key that would be ignored. Any other
+    /// text is a comment.</summary>
     private static void RefuseOtherFormats(string path, string text, int from, int to)
     {
         string between = text[from..to];
@@ -125,7 +127,7 @@ internal static partial class PemFile
 
     private static string DescribeBinary(ReadOnlySpan<char> data)
     {
-        // After its length, an archive has the version 3.
+        // A PKCS#12 archive has the version number 3 after its length.
         bool isArchive = data[..Math.Min(data.Length, 7)].Contains("\u0002\u0001\u0003", StringComparison.Ordinal);
         return isArchive
             ? "the data is in PKCS#12 (PFX) format, not PEM. Convert it with: openssl pkcs12 -nodes -in FILE."

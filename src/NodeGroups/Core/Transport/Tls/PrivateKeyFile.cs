@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Reads the private key of a certificate, or finds out why that is not possible.</summary>
+/// <summary>Loads a certificate's private key from a PEM file, or explains why the key cannot be used.</summary>
 internal static class PrivateKeyFile
 {
     private const string Rsa = "1.2.840.113549.1.1.1";
@@ -12,7 +12,7 @@ internal static class PrivateKeyFile
 
     public static bool IsKey(PemBlock block) => block.Label.EndsWith("PRIVATE KEY", StringComparison.Ordinal);
 
-    /// <summary>Returns the first of some certificates with its private key.</summary>
+    /// <summary>Returns the first certificate, combined with its private key.</summary>
     /// <param name="certificates">The certificates of the node's file.</param>
     /// <param name="path">The key file, for messages.</param>
     /// <param name="bytes">Its content, one character for each byte.</param>
@@ -91,7 +91,7 @@ internal static class PrivateKeyFile
             }
         }
 
-        // .NET has no exception of its own for a wrong pair, so the system's cryptography may have failed instead.
+        // .NET has no specific exception for a mismatched key, so the cause may also be the system's cryptography.
         TryAttach(certificates[0], key, out string? reason)?.Dispose();
         return $"the private key does not belong to the certificate at {certificates[0].Place}. Replace both files "
             + $"together. If they do belong together, this system does not support them. The system reported: {reason}";

@@ -2,12 +2,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Judges a node's new certificate as its peers would, which still have the files in use.</summary>
+/// <summary>Checks that a node's peers, which still use the old files, would accept its renewed certificate.</summary>
 internal static class RenewalCheck
 {
     /// <summary>Returns why peers would refuse the new certificate; null if they would accept it.</summary>
     /// <param name="current">The credentials in use.</param>
-    /// <param name="renewed">The new ones, which are valid in themselves.</param>
+    /// <param name="renewed">The new credentials, which have passed all other checks.</param>
     /// <param name="peers">The proofs of the open connections.</param>
     /// <param name="now">The time.</param>
     public static string? FindProblem(
@@ -34,7 +34,7 @@ internal static class RenewalCheck
 
     private static string? CheckAuthority(Credentials current, Credentials renewed, DateTimeOffset now)
     {
-        // Authorities that have all expired admit no node, so there is no cluster left to keep together.
+        // If all authorities have expired, no node is accepted anyway, so the renewal cannot split the cluster.
         if (current.Authorities.All(authority => Credentials.DescribeTime(authority, now) is not null))
         {
             return null;
@@ -61,13 +61,15 @@ internal static class RenewalCheck
 
     private static IReadOnlyList<string>? FindMissingPeerNames(Credentials current, Credentials renewed)
     {
-        // A node that its own PeerNames do not list is in those of its peers, by one of its names.
+        // If this node's own PeerNames do not list it, its peers must list one of its current names.
         IReadOnlyList<string> needed = current.Accepts(current.OwnNames) ? current.PeerNames : current.OwnNames;
         return needed.Count == 0 || CertificateNames.Match(renewed.OwnNames, needed) ? null : needed;
     }
 
-    /// <summary>The old certificate stands for the peers without a connection. It is not enough: the name that a
-    /// renewal keeps may be one that only this node has.</summary>
+    /// <summary>Returns the names of a peer that shares a name with the current certificate but not with the renewed
+    /// certificate; null if there is none.</summary>
+    /// <remarks>The current certificate represents unconnected peers. Checking it alone is not enough, because the
+    /// renewal may keep only a name that no peer has.</remarks>
     private static IReadOnlyList<string>? FindUnsharedNames(
         Credentials current, Credentials renewed, IReadOnlyList<PeerProof> peers) => peers
         .Where(static peer => peer.Names.Count > 0)

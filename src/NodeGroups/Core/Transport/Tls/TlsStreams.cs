@@ -6,11 +6,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Encrypts connections by mutual TLS and finds out who is at the other end.</summary>
+/// <summary>Encrypts connections with mutual TLS and authenticates the peer.</summary>
 /// <remarks>
-/// A certificate that is not accepted does not end the TLS handshake: both sides finish it, so that the refusal reaches
-/// the peer with its reason. No frame is read before the proof is judged. macOS listens with TLS 1.2 at most, so all
-/// nodes allow it. Sessions are not resumed: that saves little, and would carry peers past a removed key.
+/// Both sides finish the TLS handshake even if a certificate is rejected, so that the peer can receive the reason. No
+/// frame is read before the proof is checked.
+/// <para>All nodes allow TLS 1.2, because macOS supports nothing newer as a server. Session resumption is disabled: it
+/// saves little, and would admit peers whose key has been removed.</para>
 /// </remarks>
 [SuppressMessage("Security", "CA5359", Justification = "Handshake refuses by the proof, and sends the reason.")]
 internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStreamUpgrade
@@ -94,7 +95,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         }
         catch (Exception exception) when (exception is AuthenticationException or IOException)
         {
-            // A node finishes TLS also with a peer that it refuses.
+            // A node finishes TLS even with a peer that it refuses, so this is not a node's refusal.
             string problem = FindOldVersion(opening.Opening) ?? RefusalHistory.EndedDuringTls;
             await tls.DisposeAsync().ConfigureAwait(false);
             throw new HandshakeException(TransportFailureReason.NotTrusted, problem);
@@ -140,7 +141,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         return new UpgradedStream(tls, proof);
     }
 
-    /// <summary>Finds out from the first bytes of a listener why it did not speak TLS, or not to the end.</summary>
+    /// <summary>Explains a failed TLS dial from the first bytes that the listener sent.</summary>
     public static HandshakeException Explain(ReadOnlySpan<byte> opening, bool hasEnded)
     {
         if (HandshakeMessage.ReadReject(opening) is { } reject)
@@ -164,12 +165,12 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             {
                 IsPlainPeer = true,
 
-                // Only what a node has said is a refusal.
+                // Only an explicit reject message counts as a refusal.
                 IsPassing = true,
             };
         }
 
-        // A node finishes TLS also with a peer that it refuses, unless it is overloaded.
+        // A node finishes TLS even with a peer that it refuses, unless it is overloaded.
         return hasEnded
             ? new HandshakeException(
                 TransportFailureReason.Truncated, "the peer closed the connection during the TLS handshake.")
@@ -180,7 +181,8 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
                 TransportFailureReason.NotTrusted, FindOldVersion(opening) ?? "the TLS handshake failed.");
     }
 
-    /// <summary>Explains a handshake that failed because the other end is too old; null for another reason.</summary>
+    /// <summary>Explains a handshake that failed because the peer's TLS version is too old; null for any other
+    /// cause.</summary>
     private static string? FindOldVersion(ReadOnlySpan<byte> opening) => opening switch
     {
         // The first message of a client or server: type, length, version.
@@ -192,7 +194,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         _ => null,
     };
 
-    /// <summary>The findings of one handshake.</summary>
+    /// <summary>Captures the result of validating the peer's certificate during one TLS handshake.</summary>
     private sealed class Verdict(Credentials credentials, DateTimeOffset time)
     {
         /// <summary>Gets the time at which certificates are checked.</summary>
@@ -200,7 +202,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
 
         public PeerProof Proof { get; private set; } = credentials.Judge(null, null, time);
 
-        /// <summary>Judges the peer's certificate, and lets TLS finish in any case.</summary>
+        /// <summary>Validates the peer's certificate, but always lets the TLS handshake finish.</summary>
         public bool Find(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
             Proof = credentials.Judge(certificate as X509Certificate2, chain, time);

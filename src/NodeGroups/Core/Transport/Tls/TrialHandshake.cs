@@ -5,8 +5,10 @@ using System.Security.Cryptography;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Lets a node's certificate meet itself in a TLS handshake in memory.</summary>
-/// <remarks>A system has rules of its own for key sizes, curves and hashes. Only a handshake shows them.</remarks>
+/// <summary>Tests a node's certificate with an in-memory TLS handshake, in which the node is both client and
+/// server.</summary>
+/// <remarks>Each operating system has its own rules for key sizes, curves and hashes, which only a real handshake
+/// reveals.</remarks>
 internal static class TrialHandshake
 {
     /// <summary>Each end continues on the thread of the other, so the handshake needs no free thread.</summary>
@@ -46,7 +48,7 @@ internal static class TrialHandshake
         }
         finally
         {
-            // The other end must not wait for one that has failed.
+            // Close the pipe, so that the other end does not wait for a failed end.
             await output.CompleteAsync().ConfigureAwait(false);
         }
     }

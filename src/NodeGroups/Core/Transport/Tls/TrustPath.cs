@@ -2,12 +2,13 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The certificates from a node's own up to the first trusted one, with what is wrong with them.</summary>
-/// <remarks>The runtime ends a chain only at a self-signed certificate. Here every certificate of the authority file
-/// ends it, so that an intermediate one can be trusted without all others below its root.</remarks>
+/// <summary>The certificate chain from a node's certificate to the first trusted authority, with its validation
+/// errors.</summary>
+/// <remarks>The runtime ends a chain only at a self-signed root. Here, any certificate in the authority file ends it,
+/// so that users can trust an intermediate authority without trusting everything under its root.</remarks>
 internal sealed class TrustPath : IDisposable
 {
-    /// <summary>What only says that a chain reaches no trusted root.</summary>
+    /// <summary>The flags that only mean that a chain reaches no trusted root.</summary>
     private const X509ChainStatusFlags Rootless =
         X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
@@ -25,7 +26,7 @@ internal sealed class TrustPath : IDisposable
 
     public X509ChainStatusFlags Problems { get; }
 
-    /// <summary>Follows a certificate to an authority.</summary>
+    /// <summary>Builds and validates the chain from a certificate to an authority.</summary>
     /// <param name="certificate">The certificate.</param>
     /// <param name="policy">The authorities, the time, the usage, and the certificates that came with it.</param>
     /// <param name="known">The chain that TLS has built by this policy, if any.</param>
@@ -68,8 +69,8 @@ internal sealed class TrustPath : IDisposable
         _built?.Dispose();
     }
 
-    /// <summary>Drops a peer's copies of the authorities. A copy that was issued anew has other bytes, and the chain
-    /// would pass the trusted one by.</summary>
+    /// <summary>Replaces the peer's copies of the authorities with the trusted certificates. A reissued copy has
+    /// different bytes, so a chain through it would not be recognized as trusted.</summary>
     private static X509ChainPolicy PreferAuthorities(X509ChainPolicy policy)
     {
         X509ChainPolicy preferring = policy.Clone();
