@@ -3,14 +3,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The calls that have ended while their requests or replies may still wait in a <see cref="SendQueue"/>. Sent all
-/// the same, those would be of use to nobody, and hold up the calls that follow.</summary>
-/// <remarks>Each such call sends a cancellation or a refusal through the same queue. So no frame needs a timer or a record,
-/// and a wrapper of the transport needs no further method.</remarks>
+/// <summary>Removes the requests and replies of abandoned calls from a <see cref="SendQueue"/> before they are
+/// sent.</summary>
+/// <remarks>Such frames are useless, and would delay later calls. An abandoned call is recognized by the cancellation
+/// or refusal that it sends through the same queue. So no frame needs a timer or a record, and a wrapper of the
+/// transport needs no extra method.</remarks>
 internal sealed class AbandonedCalls
 {
-    /// <summary>More than a full queue has requests worth the search. It bounds the calls whose cancellation was
-    /// dropped.</summary>
+    /// <summary>Bounds the set, because a call stays in it if its cancellation is dropped. A full queue has fewer
+    /// requests that are worth removing.</summary>
     private const int Limit = 65_536;
 
     private readonly HashSet<CallKey> _calls = [];
@@ -27,7 +28,7 @@ internal sealed class AbandonedCalls
 
     public void MoveTo(AbandonedCalls other) => other._calls.UnionWith(_calls);
 
-    /// <summary>Removes their requests and replies from a chunk, and moves the other frames up.</summary>
+    /// <summary>Removes the requests and replies of abandoned calls from a chunk, in place.</summary>
     public SendChunk RemoveFrom(SendChunk chunk)
     {
         int kept = 0;

@@ -1,8 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>A <see cref="SendLane"/> and the senders that wait for room in it, which are served in their order. The owner's
-/// lock guards it.</summary>
-/// <param name="limit">The number of bytes that may wait.</param>
+/// <summary>A <see cref="SendLane"/> with back-pressure: senders wait while the lane is full, and are served in FIFO
+/// order. The owner's lock guards it.</summary>
 internal sealed class BlockingLane(int limit)
 {
     private readonly SendLane _frames = new(limit);
@@ -14,11 +13,11 @@ internal sealed class BlockingLane(int limit)
     /// <summary>Returns whether a frame fits, and no other sender waits.</summary>
     public bool HasRoom(int bytes) => _waiters.IsEmpty && _frames.HasRoom(bytes);
 
-    /// <summary>Copies a frame if there is room.</summary>
+    /// <summary>Copies a frame if it fits and no other sender waits.</summary>
     public bool TryAdd(ReadOnlySpan<byte> frame) => _waiters.IsEmpty && _frames.TryAdd(frame);
 
-    /// <summary>Keeps a frame until there is room.</summary>
-    /// <returns>False if there is room already.</returns>
+    /// <summary>Registers a sender to wait until its frame fits.</summary>
+    /// <returns>False if the frame already fits.</returns>
     public bool TryWait(SendWaiter waiter)
     {
         if (HasRoom(waiter.Frame.Length))
@@ -45,13 +44,10 @@ internal sealed class BlockingLane(int limit)
         other._waiters.Admit(other._frames);
     }
 
-    /// <summary>Drops the frames, and lets their senders continue.</summary>
-    /// <param name="counters">Counts them.</param>
-    /// <param name="reason">The reason to count.</param>
-    /// <param name="onlyWaiting">True to drop only frames whose senders wait.</param>
+    /// <summary>Drops and counts the frames, and releases the waiting senders.</summary>
     public void Drop(TransportCounters counters, TransportDropReason reason, bool onlyWaiting)
     {
-        // Counted first: a sender that continues finds its frame counted.
+        // Count first, so that a released sender finds its frame already counted.
         counters.Dropped(reason, (onlyWaiting ? 0 : _frames.Clear()) + _waiters.CountWaiting());
         _waiters.Release();
     }

@@ -3,8 +3,9 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Says why addresses could not be reached. The library's transports know that themselves; those of
-/// applications only send signals. Thread-safe.</summary>
+/// <summary>Provides the reason why an address could not be reached, for error messages. Thread-safe.</summary>
+/// <remarks>The library's transports know the reason. For a custom transport, it is inferred from signals and
+/// exceptions.</remarks>
 internal sealed class DialProblems(ITransport transport)
 {
     private const int AddressLimit = 4096;
@@ -30,14 +31,14 @@ internal sealed class DialProblems(ITransport transport)
         }
     }
 
-    /// <summary>Records a frame or signal of an application's transport. Anything but a failed dial shows that there
-    /// has been a connection since.</summary>
+    /// <summary>Records a frame or signal of a custom transport. Anything but a failed dial clears the problem, because
+    /// it proves that there has been a connection.</summary>
     public void Record(NodeAddress address, PeerSignal signal) => Set(address, Describe(signal));
 
-    /// <summary>Records that an application's transport has thrown instead of sending a frame.</summary>
+    /// <summary>Records that a custom transport threw instead of sending a frame.</summary>
     public void Record(NodeAddress address, Exception exception)
     {
-        // The frames of the library's transports are not recorded, so nothing would end the problem.
+        // The frames of the library's transports are not recorded, so nothing would clear the problem.
         if (_inspected?.Inbox is null)
         {
             Set(
@@ -56,7 +57,7 @@ internal sealed class DialProblems(ITransport transport)
                 return;
             }
 
-            // The addresses that still matter are dialled again, and so come back.
+            // Problems that still matter are recorded again at the next dial.
             if (_signalled.Count >= AddressLimit)
             {
                 _signalled.Clear();

@@ -1,19 +1,20 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Waits until a closing transport has sent its last frames, as long as other nodes take some.</summary>
+/// <summary>Waits at shutdown until a transport has sent its queued frames. The wait ends early if sending makes no
+/// progress.</summary>
 internal static class FlushWait
 {
-    /// <summary>The time without progress after which the other nodes count as silent.</summary>
+    /// <summary>The time without progress after which the wait ends.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
-    /// <summary>The most that a node has for its whole end, without child nodes.</summary>
+    /// <summary>The longest wait. It equals the time that a node without children has for its whole shutdown.</summary>
     private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(6);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Waits for the end of the work, or of progress.</summary>
+    /// <summary>Waits until everything is sent, progress stops, or the time limit is reached.</summary>
     /// <param name="done">Completes when everything is sent.</param>
-    /// <param name="progress">Returns a number that changes while frames leave.</param>
+    /// <param name="progress">Returns a number that changes while frames are being sent.</param>
     /// <param name="time">The clock.</param>
     public static async Task RunAsync(Task done, Func<long> progress, TimeProvider time)
     {

@@ -15,6 +15,6 @@ internal enum FrameReadResult
     /// <summary>The stream ended inside a frame.</summary>
     Truncated = 3,
 
-    /// <summary>A length that is not valid.</summary>
+    /// <summary>A frame has an invalid length prefix.</summary>
     BadLength = 4,
 }

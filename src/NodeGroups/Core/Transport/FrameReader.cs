@@ -5,18 +5,18 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Splits a byte stream into frames. Holds no buffer while idle, and grows only with the bytes
-/// received.</summary>
+/// <summary>Splits a byte stream into length-prefixed frames. It holds no buffer while idle, and its buffer grows only
+/// as bytes arrive.</summary>
 internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now) : IDisposable
 {
-    /// <summary>An unfinished frame makes progress if this many bytes arrive. With fewer, each connection could hold
-    /// most of a frame for ever.</summary>
+    /// <summary>The number of bytes that counts as progress of an unfinished frame. If any byte counted, a trickle
+    /// could keep most of a frame in memory forever.</summary>
     public const int ProgressBytes = 16_384;
 
     private const int SmallestBuffer = 4096;
     private const int LargestUsualBuffer = 262_144;
 
-    /// <summary>The size of the next buffer. It follows how much arrives at a time.</summary>
+    /// <summary>The size of the next buffer. It adapts to the number of bytes that arrive at a time.</summary>
     private int _usual = SmallestBuffer;
     private byte[]? _buffer;
     private int _filled;
@@ -24,22 +24,21 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
     private long _partialBytes;
     private long _partialStart;
 
-    /// <summary>Gets the frames found, in sequence, in an array of the pool that belongs to the caller.</summary>
+    /// <summary>Gets the frames of the last read, back to back in a pooled array that the caller owns.</summary>
     public ReadOnlyMemory<byte> Frames { get; private set; }
 
-    /// <summary>Gets the number of frames found.</summary>
     public int FrameCount { get; private set; }
 
-    /// <summary>Gets the time since which an unfinished frame makes no progress; 0 if there is none.</summary>
+    /// <summary>Gets the time of the unfinished frame's last progress; 0 if there is no such frame.</summary>
     public long PartialSince => Volatile.Read(ref _partialSince);
 
     /// <summary>Gets the time at which the unfinished frame started; 0 if there is none.</summary>
     public long PartialStart => Volatile.Read(ref _partialStart);
 
-    /// <summary>Gets the size of the unfinished frame so far, without its latest bytes.</summary>
+    /// <summary>Gets the received size of the unfinished frame at its last progress.</summary>
     public long PartialBytes => Volatile.Read(ref _partialBytes);
 
-    /// <summary>Gets the length that is not valid.</summary>
+    /// <summary>Gets the invalid length prefix that was read.</summary>
     public uint BadLength { get; private set; }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -51,7 +50,7 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
         {
             if (_filled == 0)
             {
-                // A read of no bytes waits for data without a buffer.
+                // A zero-byte read waits for data without holding a buffer.
                 _ = await stream.ReadAsync(Memory<byte>.Empty, cancellationToken).ConfigureAwait(false);
             }
             else
@@ -81,7 +80,8 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
         (_buffer, _filled) = (null, 0);
     }
 
-    /// <summary>Hands the buffer over if it starts with whole frames. What follows them moves to a new one.</summary>
+    /// <summary>Moves the whole frames at the start of the buffer to <see cref="Frames"/>, and the rest to a new
+    /// buffer.</summary>
     /// <returns>Null if more bytes are needed.</returns>
     private FrameReadResult? TakeFrames()
     {
@@ -98,7 +98,7 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
         _buffer = _filled == 0 ? null : Copy(frames.AsSpan(end, _filled), _usual);
         if (frames.Length > 4 * end)
         {
-            // Queues count the bytes of frames, so these must not hold a much larger array.
+            // Queues count only the bytes of frames, so frames must not keep a much larger array alive.
             byte[] large = frames;
             frames = Copy(large.AsSpan(0, end), end);
             BufferPool.Shared.Return(large);
@@ -145,7 +145,7 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
         }
     }
 
-    /// <summary>Restarts the time without progress at the next read.</summary>
+    /// <summary>Resets the stall timer, which starts again at the next read.</summary>
     private void Restart(long bytes)
     {
         Volatile.Write(ref _partialBytes, bytes);

@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Checks frames that are given to a transport.</summary>
+/// <summary>Validates the destination and length of a frame that a transport is about to send.</summary>
 internal static class FrameRules
 {
     /// <exception cref="ArgumentException">The address is not complete, or the bytes are not one frame within the

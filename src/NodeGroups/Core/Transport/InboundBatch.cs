@@ -5,14 +5,15 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Frames of one peer in sequence, or one signal about it.</summary>
+/// <summary>An item of a transport's <see cref="Inbox"/>: consecutive frames from one peer, or one signal about that
+/// peer.</summary>
 /// <param name="From">The peer.</param>
 /// <param name="Frames">The frames, one after the other.</param>
-/// <param name="Count">Their number.</param>
+/// <param name="Count">The number of frames.</param>
 /// <param name="Signal">The signal, if there are no frames.</param>
 /// <param name="Problem">The reason for the signal.</param>
-/// <param name="IsPooled">Whether the frames are in an array of the pool. Who keeps no part of them calls
-/// <see cref="Return"/>; otherwise the array is collected like any other.</param>
+/// <param name="IsPooled">Whether the frames are in a pooled array. A reader that keeps no part of them calls
+/// <see cref="Return"/>. Otherwise the array is garbage-collected.</param>
 internal readonly record struct InboundBatch(
     Peer From,
     ReadOnlyMemory<byte> Frames,
@@ -21,7 +22,7 @@ internal readonly record struct InboundBatch(
     string Problem = "",
     bool IsPooled = false)
 {
-    /// <summary>Removes the first frame.</summary>
+    /// <summary>Removes the first frame from <paramref name="frames"/> and returns it.</summary>
     public static ReadOnlyMemory<byte> Cut(ref ReadOnlyMemory<byte> frames)
     {
         int length = (int)BinaryPrimitives.ReadUInt32LittleEndian(frames.Span);
@@ -30,7 +31,6 @@ internal readonly record struct InboundBatch(
         return first;
     }
 
-    /// <summary>Gives a pooled array back.</summary>
     public void Return()
     {
         if (IsPooled && MemoryMarshal.TryGetArray(Frames, out ArraySegment<byte> frames))

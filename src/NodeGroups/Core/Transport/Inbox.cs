@@ -4,10 +4,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The received frames and signals that wait for the reader of a transport. Posting never blocks; a producer
-/// of frames waits for room afterwards.</summary>
-/// <remarks>If inline, the reader runs on the thread that posts, for low latency. So never post while holding a lock,
-/// nor on a thread of the application.</remarks>
+/// <summary>A transport's queue of received frames and signals. Posting never blocks. For back-pressure, a producer of
+/// frames awaits <see cref="WaitForRoomAsync"/> afterwards.</summary>
+/// <remarks>In inline mode, the reader runs on the posting thread, for low latency. So never post while holding a lock,
+/// or on a thread of the application.</remarks>
 internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
 {
     private readonly Channel<InboundBatch> _batches = Channel.CreateUnbounded<InboundBatch>(
@@ -28,7 +28,6 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
         _batches.Writer.TryWrite(batch);
     }
 
-    /// <summary>Adds a signal with its reason.</summary>
     public void Signal(Peer peer, PeerSignal signal, string problem = "") =>
         Post(new InboundBatch(peer, default, 0, signal, problem));
 
@@ -60,7 +59,7 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
         }
     }
 
-    /// <summary>Ends the stream after the batches that wait.</summary>
+    /// <summary>Ends the stream after the queued batches.</summary>
     public void Complete()
     {
         _completed = true;
@@ -68,7 +67,7 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
         ReleaseRoom();
     }
 
-    /// <summary>Reads all batches. Each takes room until the next one is requested.</summary>
+    /// <summary>Reads all batches. A batch counts against the limits until the next batch is requested.</summary>
     public async IAsyncEnumerable<InboundBatch> ReadBatchesAsync(
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -90,7 +89,7 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
                     }
                     finally
                     {
-                        // Also if the reader fails: its successor would find ever less room.
+                        // Release the batch even if the reader fails, or later readers would lose that capacity.
                         Release(batch);
                     }
                 }

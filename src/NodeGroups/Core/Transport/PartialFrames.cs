@@ -1,12 +1,13 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Limits the memory of unfinished frames over all connections.</summary>
+/// <summary>Limits the total memory that partly received frames hold across all connections.</summary>
 internal static class PartialFrames
 {
-    /// <summary>Chooses the frames to abandon: the oldest, until the others are within the limit.</summary>
+    /// <summary>Chooses the frames to abandon, oldest first, until the rest are within the limit.</summary>
     /// <param name="frames">The unfinished frames: owner, size and start.</param>
     /// <param name="limit">The number of bytes that they may hold together.</param>
-    /// <param name="deadline">Frames that started later stay: many large ones may arrive at the same time.</param>
+    /// <param name="deadline">Frames that started after this time are kept, because many large frames may arrive at
+    /// once.</param>
     public static IEnumerable<T> Choose<T>(List<(T Owner, long Bytes, long Start)> frames, long limit, long deadline)
     {
         long held = frames.Sum(frame => frame.Bytes);

@@ -2,8 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Frames that wait, copied into pooled chunks: small if little waits, larger in a burst, none when
-/// idle.</summary>
+/// <summary>A size-limited FIFO queue of outgoing frames, which are copied into pooled chunks. Chunks grow during a
+/// burst, and an idle lane holds none.</summary>
 /// <param name="limit">The number of bytes that may wait.</param>
 internal sealed class SendLane(int limit)
 {
@@ -12,8 +12,8 @@ internal sealed class SendLane(int limit)
     private readonly Queue<SendChunk> _full = new(0);
     private SendChunk _tail;
 
-    /// <summary>The bytes that usually wait when the writer comes. A chunk with room for them leaves in one
-    /// write.</summary>
+    /// <summary>The number of bytes that are usually queued when the writer takes a chunk. A chunk of that size sends
+    /// them in one write.</summary>
     private long _usual;
 
     /// <summary>Gets the number of bytes that wait.</summary>
@@ -32,7 +32,7 @@ internal sealed class SendLane(int limit)
 
         if (_tail.Buffer is null || _tail.Buffer.Length - _tail.Length < frame.Length)
         {
-            // With a thousand peers, as many large chunks would use up the shared pool.
+            // Start small: a large chunk for each of a thousand peers would exhaust the shared pool.
             int size = (int)Math.Clamp(Math.Max(4 * Bytes, 2 * _usual), FirstChunkBytes, LargestChunkBytes);
             PushTail();
             _tail = new SendChunk(BufferPool.Shared.Rent(Math.Max(size, frame.Length)), 0, 0);

@@ -1,6 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>A frame whose sender waits for room. Completes when the frame is queued or dropped.</summary>
+/// <summary>A sender that waits for space in a full send queue, with its frame. The task completes when the frame is
+/// queued or dropped.</summary>
 internal sealed class SendWaiter(byte[] frame)
     : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
 {

@@ -1,6 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>The senders that wait for room in a lane, in their order. The owner's lock guards it.</summary>
+/// <summary>A FIFO queue of the senders that wait for space in a <see cref="SendLane"/>. The owner's lock guards
+/// it.</summary>
 internal sealed class SendWaiters
 {
     private const int FewWaiters = 16;
@@ -9,8 +10,8 @@ internal sealed class SendWaiters
 
     public bool IsEmpty => _waiters.Count == 0;
 
-    /// <summary>Gets the number kept, with some that were cancelled: at most twice as many as wait, and a
-    /// few.</summary>
+    /// <summary>Gets the number of entries, including cancelled senders. It stays within about twice the number of
+    /// waiting senders.</summary>
     public int Count => _waiters.Count;
 
     public int CountWaiting() => _waiters.Count(static waiter => !waiter.Task.IsCompleted);
@@ -25,7 +26,7 @@ internal sealed class SendWaiters
         _waiters.Enqueue(waiter);
     }
 
-    /// <summary>Moves frames into the lane while it has room, in their order.</summary>
+    /// <summary>Moves the frames of waiting senders into the lane, in order, while they fit.</summary>
     public void Admit(SendLane lane)
     {
         while (_waiters.TryPeek(out SendWaiter? first))
@@ -44,7 +45,7 @@ internal sealed class SendWaiters
         }
     }
 
-    /// <summary>Lets all senders continue without their frames.</summary>
+    /// <summary>Releases all senders and discards their frames.</summary>
     public void Release()
     {
         while (_waiters.TryDequeue(out SendWaiter? waiter))
@@ -61,7 +62,7 @@ internal sealed class SendWaiters
         }
     }
 
-    /// <summary>Removes cancelled senders: behind one that waits for long they would stay as long.</summary>
+    /// <summary>Removes cancelled senders, which would otherwise pile up behind a sender that waits for long.</summary>
     private void Sweep()
     {
         for (int left = _waiters.Count; left > 0; left--)

@@ -3,7 +3,7 @@ namespace NodeGroups.Transport;
 /// <summary>The next step of a connection's writer.</summary>
 internal enum WriteStep
 {
-    /// <summary>The writer ends, as nothing waits.</summary>
+    /// <summary>Nothing is queued, so the writer stops.</summary>
     Idle = 0,
 
     /// <summary>Write a chunk of frames.</summary>

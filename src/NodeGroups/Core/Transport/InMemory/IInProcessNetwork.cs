@@ -1,4 +1,4 @@
 namespace NodeGroups.Transport;
 
-/// <summary>A network whose frames never leave the process, so that it needs no encryption.</summary>
+/// <summary>Marks a transport factory whose frames never leave the process, and so need no encryption.</summary>
 internal interface IInProcessNetwork : ITransportFactory;
