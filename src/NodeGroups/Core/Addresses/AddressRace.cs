@@ -3,21 +3,20 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Connects to the first address of a host that answers.</summary>
-/// <remarks>Packets to an address may get lost without an answer, so the next address is tried before the first has
-/// timed out, as in RFC 8305.</remarks>
+/// <summary>Connects to a host that has several IP addresses, and keeps the first connection that succeeds.</summary>
+/// <remarks>An address may drop packets silently, so the next address is tried before the previous attempt times out
+/// (Happy Eyeballs, RFC 8305).</remarks>
 internal static class AddressRace
 {
     /// <summary>The time after which the next address is tried, too.</summary>
     public static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Tries the addresses in their order, each when the one before has failed or its head start is over.
-    /// Keeps the first connection and closes the others.</summary>
+    /// <summary>Tries the addresses in order. An attempt starts when an earlier attempt fails, or after
+    /// <see cref="HeadStart"/>. Keeps the first connection and closes the others.</summary>
     /// <param name="addresses">At least one address.</param>
     /// <param name="connect">Connects to one of them.</param>
     /// <param name="timeProvider">The clock.</param>
     /// <param name="cancellationToken">Cancels all attempts.</param>
-    /// <returns>The connection.</returns>
     /// <exception cref="SocketException">No address answers. The error is a refusal if one of them refused.</exception>
     public static Task<Socket> RunAsync(
         IReadOnlyList<IPAddress> addresses,
@@ -75,7 +74,7 @@ internal static class AddressRace
         }
     }
 
-    /// <summary>Waits until one has ended, or the next one may start.</summary>
+    /// <summary>Returns the first attempt that ends; null if the next attempt is due first.</summary>
     private static async Task<Task<Socket>?> WaitAsync(
         List<Task<Socket>> running, bool hasNext, TimeProvider timeProvider, CancellationToken cancellationToken)
     {
@@ -98,7 +97,7 @@ internal static class AddressRace
     private static bool IsRefused(Task? failed) =>
         failed?.Exception?.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
 
-    /// <summary>Closes a connection that was too late.</summary>
+    /// <summary>Closes the connection of an attempt that lost the race.</summary>
     private static async Task CloseAsync(Task<Socket> late)
     {
         await ((Task)late).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

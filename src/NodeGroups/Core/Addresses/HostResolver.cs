@@ -3,9 +3,9 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Finds the IP addresses of hosts. Thread-safe.</summary>
-/// <remarks>The system's look-up blocks its thread, for many seconds if no name server answers. So look-ups have a few
-/// threads of their own, and callers can stop waiting. Callers with the same name share a look-up.</remarks>
+/// <summary>Resolves host names to IP addresses, with a timeout. Thread-safe.</summary>
+/// <remarks>The system's lookup blocks its thread, for many seconds if no DNS server responds. So lookups run on a few
+/// dedicated threads, and callers can stop waiting. Concurrent requests for the same name share a lookup.</remarks>
 /// <param name="lookUp">Queries the system, and blocks.</param>
 /// <param name="timeProvider">The clock.</param>
 internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvider timeProvider)
@@ -23,7 +23,7 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
     /// <summary>Gets the resolver that all nodes of this process share.</summary>
     public static HostResolver Default { get; } = new(Dns.GetHostAddresses, TimeProvider.System);
 
-    /// <summary>Parses a host that is an IP address. An IPv4 address in the form of IPv6 becomes IPv4.</summary>
+    /// <summary>Parses a host that is an IP address. An IPv4-mapped IPv6 address becomes IPv4.</summary>
     /// <returns>The address; null if the host is a name.</returns>
     public static IPAddress? Read(string host) => IPAddress.TryParse(host, out IPAddress? ip) ? Plain(ip) : null;
 
@@ -58,7 +58,7 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
         }
     }
 
-    /// <summary>Returns whether an error is an answer: there is no such host.</summary>
+    /// <summary>Returns whether an error is the definite reply that the host does not exist.</summary>
     public static bool IsAnswer(Exception e) =>
         e is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };
 
@@ -98,7 +98,7 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
         }
         catch (OutOfMemoryException)
         {
-            // The system refuses a further thread, as a container with few processes does.
+            // The system cannot create another thread, for example in a container with a process limit.
             ThreadPool.UnsafeQueueUserWorkItem(static resolver => resolver.Work(), this, preferLocal: false);
         }
     }
@@ -125,12 +125,12 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
             }
             catch (Exception e)
             {
-                // The system throws other exceptions for texts that cannot be names.
+                // The system throws other exceptions for malformed names.
                 e = e is SocketException ? e : new SocketException((int)SocketError.HostNotFound);
                 End(next, found: null, isForgotten: IsAnswer(e));
                 next.SetException(e);
 
-                // Observed, as perhaps no caller waits any more.
+                // Observe the exception, because all callers may have stopped waiting.
                 _ = next.Task.Exception;
             }
         }

@@ -4,21 +4,20 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Finds the links on which a link-local IPv6 address may lie.</summary>
-/// <remarks>A zone (<c>eth0</c> in <c>fe80::1%eth0</c>) is the name of a link on one machine. Another machine may have
-/// another name for it, so a zone in the address of another node means nothing here.</remarks>
+/// <summary>Expands a link-local IPv6 address into one candidate for each local network interface, so that a dial can
+/// try them all.</summary>
+/// <remarks>The scope id (<c>eth0</c> in <c>fe80::1%eth0</c>) names an interface of one machine. So the scope id in
+/// another node's address may be wrong on this machine.</remarks>
 internal static class LinkZones
 {
-    /// <summary>Adds the zones that each link-local address may have here, the most probable first.</summary>
+    /// <summary>Expands each link-local address with this machine's scope ids, the most probable first.</summary>
     /// <param name="addresses">The addresses.</param>
-    /// <param name="own">The zone in which this node listens, as probably others do; 0 for none.</param>
+    /// <param name="own">The scope id at which this node listens, which other nodes probably share; 0 for none.</param>
     public static IPAddress[] Spread(IPAddress[] addresses, long own) =>
         Array.Exists(addresses, IsLinkLocal) ? Spread(addresses, own, Read()) : addresses;
 
-    /// <summary>Adds the zones that each link-local address may have.</summary>
-    /// <param name="addresses">The addresses.</param>
-    /// <param name="own">The most probable zone; 0 for none.</param>
-    /// <param name="zones">All zones of this machine.</param>
+    /// <summary>Expands each link-local address with the scope id <paramref name="own"/>, unless it is 0, then with the
+    /// address's scope id, and then with <paramref name="zones"/>.</summary>
     public static IPAddress[] Spread(IPAddress[] addresses, long own, IReadOnlyCollection<long> zones)
     {
         IPAddress[] spread = [.. addresses.SelectMany(SpreadOne)];
@@ -29,7 +28,7 @@ internal static class LinkZones
                 .Select(zone => new IPAddress(address.GetAddressBytes(), zone));
     }
 
-    /// <summary>Returns the zone of an address; 0 if it has none.</summary>
+    /// <summary>Returns the scope id of a link-local address; otherwise 0.</summary>
     public static long Of(IPAddress address) => IsLinkLocal(address) ? address.ScopeId : 0;
 
     private static bool IsLinkLocal(IPAddress address) =>
@@ -52,7 +51,7 @@ internal static class LinkZones
         }
         catch (NetworkInformationException)
         {
-            // The probable zones remain.
+            // The caller still tries the most probable scope ids.
         }
 
         return zones;

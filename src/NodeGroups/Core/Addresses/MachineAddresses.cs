@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The IP addresses at which other machines may reach this one.</summary>
+/// <summary>Lists the IP addresses at which other machines may reach this machine.</summary>
 internal static class MachineAddresses
 {
     /// <summary>Gets the addresses of all interfaces that are up, except loopback and link-local ones.</summary>
@@ -27,9 +27,9 @@ internal static class MachineAddresses
         }
     }
 
-    /// <summary>Returns the addresses at which a node is reached that listens at all.</summary>
-    /// <param name="wildcard"><c>0.0.0.0</c>; or <c>::</c>, which includes IPv4, for machines without other
-    /// addresses.</param>
+    /// <summary>Returns the addresses that a node may advertise if it listens at a wildcard address.</summary>
+    /// <param name="wildcard"><c>0.0.0.0</c> selects IPv4. <c>::</c> selects IPv6, or IPv4 if the machine has no IPv6
+    /// address.</param>
     /// <param name="addresses">The machine's addresses.</param>
     public static IPAddress[] OfKind(string wildcard, IReadOnlyList<IPAddress> addresses)
     {

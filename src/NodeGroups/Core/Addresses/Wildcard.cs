@@ -2,8 +2,8 @@ using System.Net;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Recognizes addresses that mean all interfaces: a node can listen there, but others cannot use
-/// them.</summary>
+/// <summary>Recognizes wildcard addresses, which mean all interfaces. A node can listen at such an address, but other
+/// nodes cannot dial it.</summary>
 internal static class Wildcard
 {
     /// <summary>Returns whether a host is <c>0.0.0.0</c> or <c>::</c> in any notation.</summary>

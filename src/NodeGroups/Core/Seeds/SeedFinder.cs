@@ -7,13 +7,13 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Finds seed nodes while a node runs: queries the sources, and resolves names, as one can stand for many
-/// nodes.</summary>
+/// <summary>Keeps a running node's list of seed nodes up to date. It periodically queries the seed sources, and
+/// resolves DNS names, because one name can stand for many nodes.</summary>
 /// <param name="options">The node's options.</param>
-/// <param name="resolver">Resolves names; null if the transport has names of its own.</param>
+/// <param name="resolver">Resolves host names; null if the transport does not use DNS.</param>
 /// <param name="logger">The node's log.</param>
 /// <param name="isMember">Returns whether an address is that of a present member.</param>
-/// <param name="post">Gives the machine what was found.</param>
+/// <param name="post">Posts the results to the protocol's state machine.</param>
 internal sealed class SeedFinder(
     NodeOptions options,
     HostResolver? resolver,
@@ -24,11 +24,11 @@ internal sealed class SeedFinder(
     /// <summary>The name of its loops in the log.</summary>
     public const string Work = "finding seed nodes";
 
-    /// <summary>The pause between two searches while the node joins.</summary>
+    /// <summary>The interval between searches while the node joins.</summary>
     private static readonly TimeSpan s_joiningPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time after which the node gets the same addresses again. It no longer contacts those that led to
-    /// itself, but behind a load balancer they may lead to others later.</summary>
+    /// <summary>The interval after which unchanged addresses are posted again. The node stops contacting an address
+    /// that led to itself, but a load balancer's address may lead to another node later.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromMinutes(1);
 
     private readonly SeedQuery[] _queries =
@@ -48,7 +48,7 @@ internal sealed class SeedFinder(
     /// <summary>Gets whether the seed nodes can change.</summary>
     public bool IsNeeded => _queries.Length > 0 || options.Seeds.Any(CanBeMany);
 
-    /// <summary>Gets the searches that run side by side: one for each source, and null for the configured
+    /// <summary>Gets the searches, which run concurrently: one for each source, and null for the configured
     /// names.</summary>
     private SeedQuery?[] Searches => options.Seeds.Any(CanBeMany) ? [.. _queries, null] : [.. _queries];
 
@@ -77,7 +77,7 @@ internal sealed class SeedFinder(
     /// <returns>A task for each search, after which <see cref="Seeds"/> has its result.</returns>
     public Task[] SearchAgain(CancellationToken stopped) => [.. Searches.Select(query => SearchAsync(query, stopped))];
 
-    /// <summary>Sums up the latest answers of all names and sources, for a <see cref="ReportSeedLookUp"/>.</summary>
+    /// <summary>Combines the latest results of all names and sources, for a <see cref="ReportSeedLookUp"/>.</summary>
     public (bool IsComplete, NodeAddress[] Listed) SumUp()
     {
         lock (_lock)
@@ -110,8 +110,8 @@ internal sealed class SeedFinder(
     private bool CanBeMany(NodeAddress seed) =>
         resolver is not null && seed.Host != "localhost" && HostResolver.Read(seed.Host) is null;
 
-    /// <summary>Replaces a name by its addresses if it has several. Any other name stays, as members may advertise
-    /// it.</summary>
+    /// <summary>Replaces a name with its IP addresses if it has several. Any other name is kept, because a member may
+    /// advertise it.</summary>
     private async Task ResolveAsync(NodeAddress seed, CancellationToken stopped)
     {
         Resolution resolution;
@@ -165,7 +165,8 @@ internal sealed class SeedFinder(
         }
     }
 
+    /// <summary>The result of resolving a seed node's host name.</summary>
     /// <param name="Seeds">The addresses to contact for a name.</param>
-    /// <param name="Listed">Those that the name server has listed; null if it has not answered.</param>
+    /// <param name="Listed">The addresses that DNS has confirmed; null if the lookup failed.</param>
     private sealed record Resolution(NodeAddress[] Seeds, NodeAddress[]? Listed);
 }

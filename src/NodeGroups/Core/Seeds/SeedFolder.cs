@@ -2,17 +2,18 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The files of one cluster in a <see cref="NodeOptions.SeedsFolder"/>. The name of each is the address of a
-/// node: <c>cluster-shop.seeds/node-10.0.0.5+7400.seed</c>.</summary>
-/// <remarks>Windows forbids colons, names such as <c>nul</c>, and a dot at the end. Hence the plus signs, the prefixes
-/// and the endings.</remarks>
+/// <summary>Reads and writes the files of one cluster in a <see cref="NodeOptions.SeedsFolder"/>. Each file's name
+/// holds the address of a node: <c>cluster-shop.seeds/node-10.0.0.5+7400.seed</c>.</summary>
+/// <remarks>The plus signs, prefixes and suffixes avoid what Windows forbids: colons, names such as <c>nul</c>, and a
+/// trailing dot.</remarks>
 internal sealed class SeedFolder(ISharedDisk disk, string path, string clusterId)
 {
     private const string Prefix = "node-";
     private const string Ending = ".seed";
     private const int FileLimit = 10_000;
 
-    /// <summary>Ends the name of a file that only looks like that of a node. No host has the domain <c>invalid</c>.</summary>
+    /// <summary>The suffix of a decoy: a file that is named like a node's file, but is not one. No real host has the
+    /// domain <c>invalid</c>.</summary>
     public const string DecoyEnding = ".invalid+1" + Ending;
 
     private readonly string _folder = Path.Combine(Path.GetFullPath(path), $"cluster-{clusterId.Replace(':', '+')}.seeds");
@@ -38,7 +39,7 @@ internal sealed class SeedFolder(ISharedDisk disk, string path, string clusterId
            select (node.Value, file.Written),
     ];
 
-    /// <summary>Deletes a node's file if that is possible. One that stays is soon too old to count.</summary>
+    /// <summary>Deletes a node's file if possible. A file that remains is ignored once it is too old.</summary>
     public void TryDelete(NodeAddress node)
     {
         try
@@ -51,8 +52,8 @@ internal sealed class SeedFolder(ISharedDisk disk, string path, string clusterId
         }
     }
 
-    /// <summary>Returns the path of a file that nodes up to 0.1.2338 take for that of a node. If it is old, they delete it when
-    /// they start, whereas later ones leave it alone.</summary>
+    /// <summary>Returns the path of a decoy file. Nodes up to version 0.1.2338 mistake it for a node's file, and delete
+    /// it at startup if it is old. Later versions leave it alone.</summary>
     public string PathOfDecoy(string label) => Path.Combine(_folder, $"{Prefix}{label}{DecoyEnding}");
 
     private static string NameOf(NodeAddress node) => $"{Prefix}{node.ToString().Replace(':', '+')}{Ending}";

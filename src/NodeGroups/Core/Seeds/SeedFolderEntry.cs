@@ -2,23 +2,23 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Keeps this node's file in a <see cref="SeedFolder"/> fresh, and finds the other nodes there.
-/// Thread-safe.</summary>
-/// <remarks>A node writes before it reads, so of two that start together, at least one sees the other. Ages count from
-/// its own file, so the clocks of the machines do not matter.</remarks>
+/// <summary>The seed source for a <see cref="SeedFolder"/>. It refreshes this node's file, and lists the nodes whose
+/// files are recent. Thread-safe.</summary>
+/// <remarks>A node writes before it reads, so if two nodes start together, at least one sees the other. Ages are
+/// measured against the node's own file, so clock skew between machines does not matter.</remarks>
 internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeSpan interval) : ISeedSource
 {
     /// <summary>The number of writes that a node may miss before its file is ignored.</summary>
     private const int MissedWrites = 6;
 
-    /// <summary>A file is deleted only when it is so many times too old.</summary>
+    /// <summary>A file is deleted when its age exceeds this multiple of the age limit.</summary>
     private const int AgesUntilDeletion = 10;
 
     private readonly TimeSpan _ageLimit = TimeSpan.FromSeconds(Math.Max(60, MissedWrites * interval.TotalSeconds));
     private readonly Lock _lock = new();
     private bool _isRemoved;
 
-    /// <summary>Writes the file of a node that listens already.</summary>
+    /// <summary>Creates the entry and writes its file. The node must already be listening.</summary>
     /// <returns>Null if the options name no folder.</returns>
     /// <exception cref="NodeOptionsException">The folder cannot be written or read.</exception>
     public static async Task<SeedFolderEntry?> CreateAsync(
@@ -41,7 +41,7 @@ internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeS
             SeedFolder folder = new(disk, options.SeedsFolder, options.ClusterId);
             SeedFolderEntry entry = new(folder, self, options.Membership.RejoinInterval);
 
-            // On another thread, as a share may block.
+            // Use another thread, because a network share may block.
             await Background.Run(() => entry.FindAsync(cancellationToken).AsTask())
                 .WaitAsync(options.JoinTimeout, options.TimeProvider, cancellationToken).ConfigureAwait(false);
             return entry;
@@ -64,7 +64,7 @@ internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeS
         }
     }
 
-    /// <summary>Deletes this node's file for good. Never throws.</summary>
+    /// <summary>Deletes this node's file and stops refreshing it. Never throws.</summary>
     public Task RemoveAsync() => Background.Run(() =>
     {
         lock (_lock)

@@ -4,10 +4,11 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Queries one seed source again and again, and keeps its last good answer.</summary>
+/// <summary>Queries one <see cref="ISeedSource"/> with a timeout, logs its failures, and keeps its last good
+/// result.</summary>
 internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger logger)
 {
-    /// <summary>The number of calls that may run at a time: a source can ignore its token.</summary>
+    /// <summary>The limit of concurrent calls. Calls can pile up if a source ignores its cancellation token.</summary>
     private const int RunningLimit = 4;
 
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
@@ -21,13 +22,13 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     private (string Problem, RateLimitedLog Limit)? _lastFailure;
     private int _running;
 
-    /// <summary>Gets the addresses last found.</summary>
+    /// <summary>Gets the last valid, non-empty result.</summary>
     public IReadOnlyList<NodeAddress> Found { get; private set; } = [];
 
-    /// <summary>Gets the addresses that the last call has listed; null if it has failed, or none has ended yet.</summary>
+    /// <summary>Gets the result of the last call; null if it failed, or if no call has finished.</summary>
     public IReadOnlyList<NodeAddress>? Listed { get; private set; }
 
-    /// <summary>Gets why the last call found nothing; null if it did.</summary>
+    /// <summary>Gets why the last call found no addresses; null if it found some.</summary>
     public string? Problem { get; private set; }
 
     private string Name =>
@@ -66,7 +67,7 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
             problem = ExceptionText.Describe(exception);
             failure = exception;
 
-            // Like a name that does not exist: before the first start, nothing may have written the file.
+            // A missing file is an empty result, like an unknown DNS name. It may not exist before the first startup.
             if (source is SeedFile && exception is FileNotFoundException)
             {
                 listed = [];
@@ -98,7 +99,7 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
             throw new OperationCanceledException();
         }
 
-        // On another thread, as it may block.
+        // Use another thread, because the source may block.
         Task<IReadOnlyList<NodeAddress>> answer = Background.Run(async () =>
         {
             try
@@ -140,8 +141,7 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
         }
     }
 
-    /// <summary>Logs an exception that differs from the last one at once, and its repetitions at a limited
-    /// rate.</summary>
+    /// <summary>Logs a new kind of exception immediately, and its repetitions at a limited rate.</summary>
     private void LogFailure(Exception exception)
     {
         string problem = ExceptionText.Describe(exception);
