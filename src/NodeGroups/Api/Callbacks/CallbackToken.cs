@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The content of a callback's token: its owner, and a secret that identifies it there.</summary>
+/// <summary>A parsed token of a remote callback: the node that owns the callback, and the secret that identifies the
+/// callback on that node.</summary>
 internal readonly record struct CallbackToken(NodeId Owner, NodeAddress Address, string Secret)
 {
     public const int SecretDigits = 32;
@@ -32,6 +33,6 @@ internal readonly record struct CallbackToken(NodeId Owner, NodeAddress Address,
 
     public string ToText() => $"{Owner}.{Secret}@{Address}";
 
-    /// <summary>Returns text for people, without the secret.</summary>
+    /// <summary>Returns a description without the secret.</summary>
     public override string ToString() => $"callback of {new Peer(Owner, Address)}";
 }

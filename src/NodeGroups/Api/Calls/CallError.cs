@@ -9,7 +9,7 @@ namespace NodeGroups;
 /// it. It contains no line breaks or other control characters, so it is safe to log.</param>
 public sealed record CallError(ReplyStatus Status, CallResult Reason, string Message)
 {
-    /// <summary>Gets whether the member does not serve the method at all. Any other member's error says more.</summary>
+    /// <summary>Gets whether the member has no handler for the method. Any other error is more informative.</summary>
     internal bool LacksHandler => Reason is CallResult.UnknownMethod or CallResult.UnknownService;
 
     /// <summary>Returns a string for display.</summary>

@@ -9,8 +9,8 @@ internal sealed class CallRefusedException(CallResult result, string message, Ex
 {
     public CallResult Result => result;
 
-    /// <summary>Gets whether the cause is only that the caller is not in view. That is no reason for a warning, because
-    /// a member's own calls cross with the news of its join and of its departure.</summary>
+    /// <summary>Gets whether the call was refused only because the caller is not in this node's view. This needs no
+    /// warning, because a member's calls race with the updates about its join and departure.</summary>
     public bool IsCallerOutOfView { get; private init; }
 
     /// <summary>Creates the refusal of a call that only members may make.</summary>

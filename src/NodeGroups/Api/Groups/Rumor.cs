@@ -10,7 +10,8 @@ namespace NodeGroups;
 /// from its publisher.</param>
 public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
 {
-    /// <summary>What few messages have; null if all of it has its default. So the others take no memory for it.</summary>
+    /// <summary>The fields that few messages use. It is null if they all have their defaults, which saves
+    /// memory.</summary>
     private Rare? _rare;
 
     /// <summary>Gets the node that published the message.</summary>

@@ -3,7 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Reads seed nodes from a configuration, where they are a list or one text, which replaces a list.</summary>
+/// <summary>Reads seed nodes from configuration. A list adds to the existing seed nodes, whereas a single delimited
+/// string replaces them.</summary>
 internal static class ConfiguredSeeds
 {
     private static readonly char[] s_separators = [',', ';', ' ', '\t', '\r', '\n'];
@@ -14,7 +15,7 @@ internal static class ConfiguredSeeds
         return string.IsNullOrWhiteSpace(section.Value) ? [.. seeds.Union(read)] : read;
     }
 
-    /// <summary>Describes each text that is no address, after its place in the configuration.</summary>
+    /// <summary>Describes each entry that is not a valid address, with its configuration path.</summary>
     public static IEnumerable<string> FindProblems(IConfigurationSection section) =>
     [
         .. section.GetChildren().SelectMany(SettingNames.DescribeSection),
@@ -26,7 +27,7 @@ internal static class ConfiguredSeeds
                     + "Use host:port, for example 10.0.0.5:7400."),
     ];
 
-    /// <summary>Returns the seed nodes of one text.</summary>
+    /// <summary>Splits a delimited string into addresses.</summary>
     public static string[] Split(string text) =>
         text.Split(s_separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 

@@ -2,11 +2,12 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups;
 
-/// <summary>Finds the settings of a configuration that options have problems with. The rules of options do not know
-/// where a value comes from.</summary>
+/// <summary>Adds the configuration path and value to the validation errors of <see cref="NodeOptions"/>. The validation
+/// rules do not know where a value came from, so this class finds the setting by the names in the error's
+/// text.</summary>
 /// <param name="section">The section with the options.</param>
-/// <param name="problems">The problems that the options had when the section had been read. Code can change a value
-/// later, and then its problems are not the configuration's.</param>
+/// <param name="problems">The problems that the options had right after the section was read. Any later problem was
+/// caused by code, not by configuration.</param>
 /// <param name="before">The values of a section that was read earlier; null for none.</param>
 internal sealed class ConfiguredValues(
     IConfiguration section, IReadOnlyCollection<string> problems, ConfiguredValues? before)
@@ -14,9 +15,9 @@ internal sealed class ConfiguredValues(
     private static readonly char[] s_marks = ['.', ',', ';', ':'];
 
     /// <summary>Adds path and value to the problems that name a setting of the configuration.</summary>
-    /// <param name="found">For example <c>Gossip: Large: ChunkBytes must be so large that PayloadBytesLimit...</c>:
-    /// first the parts of the options, then names in them or in the parts around them.</param>
-    /// <returns>The problems without those that only follow from a setting that is wrong by itself.</returns>
+    /// <param name="found">Problems such as <c>Gossip: Large: ChunkBytes must...</c>. The prefixes name nested options,
+    /// and the rest names settings at that level or above.</param>
+    /// <returns>The problems, except those that merely follow from another problem's invalid setting.</returns>
     public IReadOnlyList<string> Describe(IReadOnlyList<string> found)
     {
         (string Problem, string Rule, IConfigurationSection? Setting)[] all = [.. found.Select(Locate)];
@@ -32,7 +33,8 @@ internal sealed class ConfiguredValues(
         ];
     }
 
-    /// <summary>Adds path and value to a problem of one option, if its value is that of the configuration.</summary>
+    /// <summary>Adds path and value to a problem of one option, if the option's value came from
+    /// configuration.</summary>
     public string Describe(string problem, string option, string value) =>
         section.GetSection(option) is { Value: { } text } setting && text.Trim() == value ? Describe(setting, problem)
             : before?.Describe(problem, option, value) ?? problem;
@@ -41,7 +43,7 @@ internal sealed class ConfiguredValues(
         string.IsNullOrWhiteSpace(setting.Value) ? $"{setting.Path}: {rule}"
             : $"{setting.Path}: '{setting.Value.Trim()}' is not valid: {rule}";
 
-    /// <summary>Returns whether a rule is one for the setting itself.</summary>
+    /// <summary>Returns whether a rule's text starts with the name of the setting.</summary>
     private static bool IsAbout(string rule, IConfigurationSection? setting) =>
         setting is not null && rule.StartsWith(setting.Key, StringComparison.OrdinalIgnoreCase);
 

@@ -1,8 +1,9 @@
 namespace NodeGroups;
 
-/// <summary>Takes the handlers of a node's options.</summary>
+/// <summary>Receives the call handlers that were registered in <see cref="NodeOptions"/>, when a node is
+/// created.</summary>
 internal interface IHandlerTarget
 {
-    /// <summary>Adds a handler, or replaces that of its method.</summary>
+    /// <summary>Adds or replaces the handler of a method.</summary>
     void Set<TRequest, TReply>(RpcMethod<TRequest, TReply> method, Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler);
 }

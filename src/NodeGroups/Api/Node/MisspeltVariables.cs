@@ -2,16 +2,16 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Finds variables that look like the library's, but that no program reads. Quotes no value: each can be a
-/// key.</summary>
+/// <summary>Detects misspelt NodeGroups environment variables, and suggests the right names. Its messages never quote a
+/// value, which could be a cluster key.</summary>
 internal static class MisspeltVariables
 {
-    /// <summary>The variable with the node that the command connects to.</summary>
+    /// <summary>The variable that names the node to which the CLI connects.</summary>
     public const string NodeVariable = "NODEGROUPS_NODE";
 
     private const string Prefix = "NODEGROUPS";
 
-    /// <summary>The variables that every node reads, also one of <see cref="Node.StartAsync"/>.</summary>
+    /// <summary>The variables that every node reads, even a node started by <see cref="Node.StartAsync"/>.</summary>
     private static readonly string[] s_ofEveryNode =
         [SecurityChoice.KeyVariable, SecurityChoice.KeyFileVariable, SecurityChoice.AllowInsecurePeersVariable];
 
@@ -24,15 +24,15 @@ internal static class MisspeltVariables
     /// <summary>Returns whether a variable starts with the library's name, in which one letter may be wrong.</summary>
     public static bool HasLibraryName(string name) => FindSetting(name) is not null;
 
-    /// <summary>Returns the long spelling in a variable such as <c>DOTNET_NodeGroups__Name</c>; null for any other
-    /// variable.</summary>
+    /// <summary>Returns the name of a variable such as <c>DOTNET_NodeGroups__Name</c> without its .NET prefix; null for
+    /// any other variable.</summary>
     public static string? RemoveDotNetPrefix(string name) =>
         name.Split('_', 2) is ["DOTNET" or "ASPNETCORE", string rest]
         && rest.StartsWith($"{Prefix}__", StringComparison.OrdinalIgnoreCase)
             ? PrintableText.From(rest)
             : null;
 
-    /// <summary>Returns the warning for a variable that stands for another one.</summary>
+    /// <summary>Returns the warning that suggests the intended variable.</summary>
     public static string Suggest(string name, string meant) =>
         $"The environment variable {PrintableText.From(name)} has no effect. Did you mean {meant}?";
 
@@ -47,7 +47,8 @@ internal static class MisspeltVariables
     /// else.</summary>
     /// <param name="name">The variable.</param>
     /// <param name="read">Reads a variable.</param>
-    /// <param name="known">Words for settings, each with the variable to write for it. The first wins a tie.</param>
+    /// <param name="known">The known spellings of settings, each with the variable to suggest. The first wins a
+    /// tie.</param>
     public static string? Describe(
         string name, Func<string, string?> read, IEnumerable<(string Word, string Variable)> known)
     {
@@ -67,8 +68,8 @@ internal static class MisspeltVariables
             : Suggest(name, meant);
     }
 
-    /// <summary>Returns the letters after the library's name, in which one may be wrong; null without that
-    /// name.</summary>
+    /// <summary>Returns the letters that follow the library's name, which may have one typo; null if the variable does
+    /// not start with that name.</summary>
     private static string? FindSetting(string name)
     {
         string letters = string.Concat(name.Where(char.IsAsciiLetterOrDigit)).ToUpperInvariant();
@@ -77,7 +78,8 @@ internal static class MisspeltVariables
             return null;
         }
 
-        // The name ends at a separator, or NODEGROUP_SEEDS would lose a letter of its setting.
+        // The library's name must end at a separator. Otherwise NODEGROUP_SEEDS would be split into NODEGROUPS and
+        // EEDS.
         for (int end = Prefix.Length - 1; end < Math.Min(name.Length, Prefix.Length + 3); end++)
         {
             string start = string.Concat(name[..end].Where(char.IsAsciiLetterOrDigit)).ToUpperInvariant();
@@ -90,8 +92,9 @@ internal static class MisspeltVariables
         return letters.StartsWith(Prefix, StringComparison.Ordinal) ? letters[Prefix.Length..] : null;
     }
 
-    /// <summary>Kubernetes adds variables for each service, also for one named <c>nodegroups</c> or
-    /// <c>nodegroups-seeds</c>. The simulator's random seed is a number.</summary>
+    /// <summary>Returns whether a variable has another purpose. Kubernetes adds variables for each service, which may
+    /// be named <c>nodegroups</c> or <c>nodegroups-seeds</c>. A numeric NODEGROUPS_SEED is the simulator's random
+    /// seed.</summary>
     private static bool IsForOthers(string name, string value) =>
         name == NodeVariable
         || name.Contains("_SERVICE_", StringComparison.Ordinal)

@@ -14,20 +14,21 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets a sentence for each other mistake in the configuration.</summary>
     internal IReadOnlyList<string> ConfigurationProblems { get; set; } = [];
 
-    /// <summary>Gets or sets a stand-in for each configured strategy that the library does not have, with the sentence
-    /// for the case that <see cref="Strategies"/> lacks it, too. There, a stand-in would only call itself.</summary>
+    /// <summary>Gets or sets a placeholder for each configured strategy that is not built in, with the error to report
+    /// if <see cref="Strategies"/> lacks it too. A placeholder in that list does not count, because it would call
+    /// itself.</summary>
     internal IReadOnlyList<(GossipStrategy StandIn, string Problem)> NamedStrategies { get; set; } = [];
 
-    /// <summary>Gets or sets the path of a section that the configuration does not have, and that of a similar one;
-    /// null for none.</summary>
+    /// <summary>Gets or sets the path of a missing configuration section, and the path of a similar section that
+    /// exists; null for none.</summary>
     internal (string Missing, string Similar)? MissingSection { get; set; }
 
-    /// <summary>Gets or sets whether the container has a <c>Configure&lt;NodeOptions&gt;</c>, which is not
+    /// <summary>Gets or sets whether the service provider has a <c>Configure&lt;NodeOptions&gt;</c>, which is not
     /// applied.</summary>
     internal bool HasUnreadSetup { get; set; }
 
-    /// <summary>Gets or sets a sentence for each variable that is misspelt; null if the node has to look for those of
-    /// its key itself.</summary>
+    /// <summary>Gets or sets a warning for each misspelt environment variable; null if the node must check the security
+    /// variables itself.</summary>
     internal IReadOnlyList<string>? VariableWarnings { get; set; }
 
     /// <summary>Gets or sets the folder that relative paths of the configuration start from; null for the working
@@ -40,7 +41,8 @@ public sealed partial class NodeOptions
     /// <summary>Gets or sets the values that the configuration has set; null for none.</summary>
     internal ConfiguredValues? ConfiguredValues { get; set; }
 
-    /// <summary>Gets what the configuration sets in place of <see cref="Security"/>; null for nothing.</summary>
+    /// <summary>Gets the security settings from configuration, which apply if <see cref="Security"/> is not set; null
+    /// for none.</summary>
     internal ConfiguredSecurity? ConfiguredSecurity { get; private set; }
 
     /// <summary>Gets actions that give a new node its handlers, by method.</summary>
@@ -64,7 +66,7 @@ public sealed partial class NodeOptions
     internal bool NamesOtherNodes => Seeds.Count + SeedSources.Count > 0 || UnreadableSeeds.Any()
         || !string.IsNullOrWhiteSpace(SeedsFile) || !string.IsNullOrWhiteSpace(SeedsFolder);
 
-    /// <summary>Sets <see cref="Advertise"/> from a text, which is checked when the port listened at is
+    /// <summary>Sets <see cref="Advertise"/> from a text, which is validated once the listening port is
     /// known.</summary>
     /// <exception cref="FormatException">The text is no address.</exception>
     internal void ReadAdvertise(string text)

@@ -25,7 +25,7 @@ internal static class NodeOptionsValidator
         }
     }
 
-    /// <summary>Returns all problems. Those of the configuration name their places.</summary>
+    /// <summary>Returns all problems. Problems that come from configuration include the setting's path.</summary>
     public static IReadOnlyList<string> Find(NodeOptions options) =>
     [
         .. options.ConfigurationProblems,
@@ -87,8 +87,8 @@ internal static class NodeOptionsValidator
             $"Advertise must be an address at which other nodes can reach this node, not {options.Advertise}. "
             + $"Use a specific address, {Example}."));
 
-    /// <summary>A template such as <c>$(POD_IP):7400</c> gives an IPv6 address a port, but no brackets. The result is
-    /// another valid address.</summary>
+    /// <summary>Detects an IPv6 address with a port but no brackets, as a template such as <c>$(POD_IP):7400</c>
+    /// produces. Such a text can parse as a different, valid address.</summary>
     private static string[] CheckAdvertisedText(NodeOptions options) =>
         options.AdvertisedText is { } text && options.Advertise is { Port: 0 }
         && SettingText.SplitBareIpv6(text) is { } meant && meant.Port == options.Listen.Port && meant.Port != 0
@@ -140,7 +140,8 @@ internal static class NodeOptionsValidator
             (options.Strategies is not null, "Strategies must not be null.")).Concat(services).Concat(strategies);
     }
 
-    /// <summary>Returns the problems of a part of the options, which may be missing.</summary>
+    /// <summary>Prefixes the problems of nested options with their name, or reports that those options are
+    /// null.</summary>
     private static IEnumerable<string> FindIn(string part, IEnumerable<string>? found) =>
         found?.Select(problem => $"{part}: {problem}") ?? [$"{part} must not be null."];
 }

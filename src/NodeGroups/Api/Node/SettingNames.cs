@@ -2,14 +2,14 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups;
 
-/// <summary>Describes what a configuration has in the wrong place: settings that do not exist, and sections and values
-/// in place of each other. Quotes no value: each can be a key.</summary>
+/// <summary>Creates the messages for structural mistakes in configuration: an unknown setting, a value instead of a
+/// section, or the reverse. They never quote a value, which could be a cluster key.</summary>
 internal static class SettingNames
 {
     /// <summary>Describes a setting that does not exist.</summary>
     /// <param name="setting">The setting.</param>
-    /// <param name="known">The settings beside it that exist.</param>
-    /// <param name="elsewhere">The paths of settings in sections beside it.</param>
+    /// <param name="known">The valid settings of the same section.</param>
+    /// <param name="elsewhere">The paths of settings in related sections, which may also be suggested.</param>
     public static string DescribeUnknown(
         IConfigurationSection setting, IReadOnlyCollection<string> known, params IEnumerable<string> elsewhere)
     {
@@ -19,8 +19,8 @@ internal static class SettingNames
             : $"{setting.Path} is not a setting. Valid settings are: {string.Join(", ", known)}.";
     }
 
-    /// <summary>Describes a value in the place of a section or list, if there is one. An empty text is none: so a file
-    /// has a section without settings, and an environment removes a value.</summary>
+    /// <summary>Describes a value that was given instead of a section or list. An empty value is allowed, because empty
+    /// sections and unset environment variables look like that.</summary>
     /// <param name="section">The section or list.</param>
     /// <param name="need">What it must be or have, as part of a sentence.</param>
     public static IEnumerable<string> DescribeValue(IConfigurationSection section, string need) =>
@@ -32,7 +32,7 @@ internal static class SettingNames
     public static IEnumerable<string> DescribeValue(IConfigurationSection section, IEnumerable<string> known) =>
         DescribeValue(section, $"have settings ({string.Join(", ", known)})");
 
-    /// <summary>Describes a section or list in the place of a value, if there is one.</summary>
+    /// <summary>Describes a section or list that was given instead of a value.</summary>
     public static IEnumerable<string> DescribeSection(IConfigurationSection setting) =>
         setting.GetChildren().FirstOrDefault(HasValue) is { } child
             ? [$"{setting.Path} must be a single value, but is a section or list that contains '{child.Key}'."]
@@ -40,7 +40,7 @@ internal static class SettingNames
 
     /// <summary>Returns the name that was probably meant; null if none is similar.</summary>
     /// <param name="name">The name that does not exist.</param>
-    /// <param name="known">The names that exist, or paths, of which the last part counts.</param>
+    /// <param name="known">The valid names or paths. Only the last segment of a path is compared.</param>
     public static string? FindNearest(string name, IEnumerable<string> known)
     {
         string wanted = Simplify(name);
@@ -57,12 +57,14 @@ internal static class SettingNames
     private static bool HasValue(IConfigurationSection section) =>
         !string.IsNullOrWhiteSpace(section.Value) || section.GetChildren().Any(HasValue);
 
-    /// <summary>Environments often have names in capitals, with a line between the words.</summary>
+    /// <summary>Removes differences in case, underscores and hyphens, which are common in environment
+    /// variables.</summary>
     private static string Simplify(string name) =>
         name.Replace("_", null, StringComparison.Ordinal).Replace("-", null, StringComparison.Ordinal)
             .ToUpperInvariant();
 
-    /// <summary>Counts the letters to insert, remove, replace or swap with the next one.</summary>
+    /// <summary>Returns the edit distance: the number of insertions, deletions, replacements and adjacent
+    /// swaps.</summary>
     internal static int CountEdits(string from, string to)
     {
         int[,] edits = new int[from.Length + 1, to.Length + 1];

@@ -5,11 +5,12 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Reads settings that are one text, in the same forms wherever they are given: in an application's
-/// configuration, and in the environment, the arguments and the configuration of a stand-alone host.</summary>
+/// <summary>Parses setting values, such as numbers, times and addresses. Applications and stand-alone hosts both use
+/// it, so configuration, environment variables and arguments accept the same formats.</summary>
 internal static class SettingText
 {
-    /// <summary>Reads a setting. An empty text leaves it: so an environment removes a setting of a file.</summary>
+    /// <summary>Reads a setting. An empty value is ignored, so an empty environment variable can unset a value from a
+    /// file.</summary>
     /// <param name="section">The setting.</param>
     /// <param name="set">Receives the text.</param>
     /// <param name="problems">Receives a sentence if the text cannot be read.</param>
@@ -33,8 +34,8 @@ internal static class SettingText
         }
     }
 
-    /// <summary>Reads a whole number, also in JSON's forms 5.0 and 5e3. Not 5.000: many write that for
-    /// five thousand.</summary>
+    /// <summary>Reads a whole number, including JSON forms such as 5.0 and 5e3. It rejects 5.000, which many people
+    /// write for five thousand.</summary>
     /// <exception cref="FormatException">The text is no such number.</exception>
     public static T Read<T>(string text)
         where T : IBinaryInteger<T> =>
@@ -44,9 +45,9 @@ internal static class SettingText
             ? whole
             : throw new FormatException($"'{text}' is not a whole number, or is out of range for this setting.");
 
-    /// <summary>Reads hours, minutes and seconds, with days before them or not.</summary>
-    /// <exception cref="FormatException">The text is no time. Fewer parts are none: .NET would read 30 as days, and
-    /// 00:30 as minutes.</exception>
+    /// <summary>Reads hours, minutes and seconds, optionally preceded by days.</summary>
+    /// <exception cref="FormatException">The text is not a time span with at least three parts. .NET would read 30 as
+    /// days, and 00:30 as minutes.</exception>
     public static TimeSpan ReadTime(string text)
     {
         string[] parts = text.Split(':');
@@ -63,8 +64,8 @@ internal static class SettingText
                 $"'{text}' is not a valid time span. Use hh:mm:ss, for example 00:00:30 for 30 seconds.");
     }
 
-    /// <summary>Reads the path of a file. A relative one starts from a folder, unless only the working folder has the
-    /// file.</summary>
+    /// <summary>Resolves a file path against a base folder, unless the file exists only relative to the working
+    /// directory.</summary>
     /// <param name="text">The path.</param>
     /// <param name="folder">The content root, or the folder of the file with the setting; null for none.</param>
     public static string ReadPath(string text, string? folder) =>
@@ -72,8 +73,8 @@ internal static class SettingText
             ? path
             : text;
 
-    /// <summary>Reads the path of a folder that the node writes to. A relative one starts from another folder, whatever
-    /// exists, so that each start finds the same.</summary>
+    /// <summary>Resolves the path of a folder that the node writes to. The result does not depend on which folders
+    /// exist, so every startup uses the same folder.</summary>
     /// <inheritdoc cref="ReadPath" path="/param"/>
     public static string ReadFolder(string text, string? folder) => folder is null ? text : Path.Combine(folder, text);
 
@@ -90,8 +91,8 @@ internal static class SettingText
         var word => bool.TryParse(word, out bool flag) ? flag : null,
     };
 
-    /// <summary>Reads host and port; null for any other text. An IPv4 address with leading zeros is none, as the system
-    /// would read 010 as 8.</summary>
+    /// <summary>Reads host and port; null for any other text. An IPv4 address that the system would read as octal, such
+    /// as 010 for 8, is rejected.</summary>
     public static NodeAddress? FindAddress(string text) =>
         NodeAddress.TryParse(text.Trim(), null, out NodeAddress address) && !IsOctal(address.Host) ? address : null;
 
@@ -106,8 +107,8 @@ internal static class SettingText
     public static NodeAddress? FindSeed(string text) =>
         FindAddress(text) is { } seed && NodeOptionsValidator.IsSeed(seed) ? seed : null;
 
-    /// <summary>Reads an address that may lack the port, which is 0 then.</summary>
-    /// <exception cref="FormatException">The text is no address. A port alone is none.</exception>
+    /// <summary>Reads an address with an optional port, which defaults to 0.</summary>
+    /// <exception cref="FormatException">The text is not an address, or is only a port.</exception>
     public static NodeAddress ReadAdvertised(string text) =>
         FindAddress(text)
         ?? (text.All(char.IsAsciiDigit) && text != "0" ? null : FindHost(text, port: 0))

@@ -4,8 +4,8 @@ namespace NodeGroups;
 /// streams.</summary>
 public abstract class LaunchedNode : IAsyncDisposable
 {
-    /// <summary>The time for a killed process to end. One that waits for a device may take longer, and the system may
-    /// never report its end.</summary>
+    /// <summary>How long to wait for a killed process to exit. A process that is blocked on a device may take longer,
+    /// and its exit may never be reported.</summary>
     private static readonly TimeSpan s_killLimit = TimeSpan.FromSeconds(5);
 
     private Task? _killed;

@@ -77,7 +77,7 @@ public sealed class NodeProcess : IAsyncDisposable
     /// <returns>The member and the process ID.</returns>
     public override string ToString() => $"{Member}, process {ProcessId}";
 
-    /// <summary>Stops the child as its parent stops, within the parent's limit.</summary>
+    /// <summary>Stops the child during its parent's shutdown, within the parent's time limit.</summary>
     internal async Task EndAsync(TimeSpan? graceLimit)
     {
         TimeSpan grace = graceLimit < _stopGrace ? graceLimit.Value : _stopGrace;

@@ -99,8 +99,8 @@ public sealed record NodeProcessOptions
         Check(StopGrace >= TimeSpan.Zero && StopGrace <= day, nameof(StopGrace), "must be from 0 to one day");
     }
 
-    /// <summary>Refuses what would reach the child changed: the system ends a text at a NUL and a variable's name at
-    /// the first equals sign, and half of a surrogate pair has no bytes.</summary>
+    /// <summary>Rejects text that would not reach the child unchanged. A NUL ends a string, an equals sign ends a
+    /// variable's name, and an unpaired surrogate cannot be encoded.</summary>
     private void CheckTexts()
     {
         CheckText(FileName, nameof(FileName));

@@ -3,7 +3,7 @@ namespace NodeGroups;
 /// <summary>Extension methods that start and shut down nodes.</summary>
 public static class ProcessExtensions
 {
-    /// <summary>The time of a start, and that of a call for the reply.</summary>
+    /// <summary>The options of a remote spawn. Its timeout covers the child's startup plus an ordinary call.</summary>
     private static readonly CallOptions s_spawnCall = CallOptions.Default with
     {
         Timeout = new NodeProcessOptions().StartTimeout + CallOptions.Default.Timeout,

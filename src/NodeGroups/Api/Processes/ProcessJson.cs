@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The source-generated JSON metadata of what parents and children say to each other.</summary>
+/// <summary>The source-generated JSON metadata for the <see cref="RemoteControl"/> methods.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -2,7 +2,7 @@ using NodeGroups.Processes;
 
 namespace NodeGroups;
 
-/// <summary>The methods by which members stop each other and spawn children on each other.</summary>
+/// <summary>The built-in RPC methods with which a member stops another member, or spawns a child node on it.</summary>
 internal static class RemoteControl
 {
     public static RpcMethod<Nothing, bool> Stop { get; } =

@@ -74,7 +74,7 @@ public sealed class SpawnFailedException : Exception
             ? string.Empty
             : $" Its last output:{Environment.NewLine}{string.Join(Environment.NewLine, output)}";
 
-        // What a start action throws need not be a sentence.
+        // The message of a start action's exception may lack a full stop.
         string stop = message.EndsWith('.') || (code.Length == 0 && said.Length == 0) ? string.Empty : ".";
         return $"The child node '{name}'{process} failed to start: {message}{stop}{code}{said}";
     }

@@ -54,7 +54,8 @@ public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsabl
     /// <returns>The creator's 32 digits, a hyphen and the number.</returns>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Creator}-{Number}");
 
-    /// <summary>Returns the id that every node gives to a key. Released nodes take it for that of a creator that has left.</summary>
+    /// <summary>Derives a schedule's id from its key, identically on every node. Older releases treat it as an id whose
+    /// creator has left.</summary>
     internal static ScheduleId OfKey(string key)
     {
         ReadOnlySpan<byte> hash = SHA256.HashData(Encoding.ASCII.GetBytes(key));

@@ -3,18 +3,19 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>A file with the addresses of seed nodes, usually one in each line.</summary>
+/// <summary>A seed source that reads the addresses of seed nodes from a text file, usually one per line.</summary>
 internal sealed partial class SeedFile(string path) : ISeedSource
 {
     public ValueTask<IReadOnlyList<NodeAddress>> FindAsync(CancellationToken cancellationToken) => new(Read());
 
-    /// <summary>Matches the first of two addresses that files without a last line end leave in one word. Its port ends
-    /// where that of the last address does, or else before a name or a bracket.</summary>
+    /// <summary>Matches the first of two addresses that were fused by concatenating files without a final line break.
+    /// The first port ends where it equals the last address's port, or else before a letter or bracket.</summary>
     [GeneratedRegex(@"^(\[[^\]]+\]|[^:]+):(([0-9]+)(?=.+:\3$)|[0-9]+(?=[A-Za-z\[].*:[0-9]+$))")]
     private static partial Regex FirstOfJoined();
 
-    /// <summary>Matches an IP address that touches the end of a comment: a port, or any character but those that people
-    /// write before an address that they keep in a comment. Any other digit may be part of the address.</summary>
+    /// <summary>Matches an IP address that was fused to the end of a comment. The address follows a port, or a
+    /// character that people do not write before a commented-out address. Other digits do not count, because they may
+    /// belong to the address.</summary>
     [GeneratedRegex(
         @"([^\s0-9#=:(\[<,;/@'""`]|:[0-9]{3,5})([0-9]{1,3}(\.[0-9]{1,3}){3}|\[[0-9A-Fa-f:]+\]):[0-9]+$")]
     private static partial Regex JoinedToComment();

@@ -1,6 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>Registers what a service needs, until the service is removed.</summary>
+/// <summary>Registers the handlers and cleanup actions of a group's service, on behalf of its
+/// <see cref="ServiceContext"/>. They last until the service is removed.</summary>
 internal interface IServiceRegistrations
 {
     /// <inheritdoc cref="ServiceContext.Handle{TRequest, TReply}"/>

@@ -5,12 +5,12 @@ namespace NodeGroups.Transport;
 
 /// <summary>A secret that all nodes of a cluster share: <c>ngkey1_</c>, then the base64url form of 32 random bytes and
 /// the first 4 bytes of their SHA-256.</summary>
-/// <remarks>No text of this type, and no message of an exception, has a part of the secret.</remarks>
+/// <remarks>Neither <see cref="ToString"/> nor any exception message contains a part of the secret.</remarks>
 internal sealed class ClusterKey
 {
     public const string Prefix = "ngkey1_";
 
-    /// <summary>The number of characters of a key: those of the prefix, and the others.</summary>
+    /// <summary>The length of a key's text, including the prefix.</summary>
     public const int Length = 7 + TextLength;
 
     private const int SecretBytes = 32;
@@ -34,12 +34,13 @@ internal sealed class ClusterKey
     /// <exception cref="FormatException">There is none, or one is not valid.</exception>
     public static IReadOnlyList<ClusterKey> ParseFile(string path, string content) => KeyText.ReadFile(path, content);
 
-    /// <summary>Returns whether a text has a key, also a damaged one, or ends with one that has lost its prefix.</summary>
+    /// <summary>Returns whether a text contains a key, even a damaged key, or ends with a key that lacks its
+    /// prefix.</summary>
     public static bool IsIn(string? text) =>
         (text?.IndexOf(Prefix, StringComparison.Ordinal) is >= 0 and int start && text.Length - start >= TextLength / 2)
         || (text is { Length: >= TextLength } && ReadSecret(text.AsSpan()[^TextLength..]) is not null);
 
-    /// <summary>Returns nothing that is secret.</summary>
+    /// <summary>Omits the secret.</summary>
     public override string ToString() => "cluster key";
 
     internal static string Format(byte[] secret)

@@ -36,8 +36,8 @@ public sealed class ClusterSecurity
     /// <summary>Gets where keys and certificates come from.</summary>
     internal SecuritySource Source { get; }
 
-    /// <summary>Gets or sets the variable or setting that names the keys, for error messages; null if it is the
-    /// program.</summary>
+    /// <summary>Gets or sets the variable or setting that supplied the keys, for error messages; null if code supplied
+    /// them.</summary>
     internal string? Place { get; set; }
 
     /// <summary>Secures a cluster with a key that all its nodes share.</summary>
@@ -70,7 +70,7 @@ public sealed class ClusterSecurity
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
         if (ClusterKey.IsIn(path))
         {
-            // Logs and errors show paths.
+            // Paths appear in logs and errors, so a key must not be accepted as a path.
             throw new ArgumentException(
                 "Expected the path of a key file, but got a cluster key. To pass the key itself, use "
                 + "ClusterSecurity.FromKey.",

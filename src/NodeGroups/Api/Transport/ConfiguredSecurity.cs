@@ -2,8 +2,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The security that an application's configuration sets. Program and environment come before it.</summary>
-/// <remarks>Problems name their place and quote no value: each can be a key in the wrong place.</remarks>
+/// <summary>Reads and validates the security section of an application's configuration. Code and environment variables
+/// take precedence over it.</summary>
+/// <remarks>Error messages never quote a value, which could be a misplaced cluster key.</remarks>
 internal sealed class ConfiguredSecurity
 {
     /// <summary>The cluster key itself, a secret that all nodes share.</summary>
@@ -34,7 +35,7 @@ internal sealed class ConfiguredSecurity
     /// <summary>Gets the names of all settings.</summary>
     public static IReadOnlyList<string> Settings { get; } = [.. s_sources, PeerNames, AllowInsecure];
 
-    /// <summary>Reads a section. What it does not have stays as before, as with all settings.</summary>
+    /// <summary>Reads a section. Settings that it lacks keep their earlier values.</summary>
     /// <param name="section">The section.</param>
     /// <param name="before">What an earlier section has set; null for none.</param>
     /// <param name="folder">The folder that relative paths start from; null for the working folder.</param>
@@ -63,10 +64,10 @@ internal sealed class ConfiguredSecurity
     /// <summary>Gets a sentence for each mistake.</summary>
     public IReadOnlyList<string> Problems => _problems;
 
-    /// <summary>Gets the paths of keys and files that are set, but to nothing.</summary>
+    /// <summary>Gets the paths of key and file settings that are present but empty.</summary>
     public IReadOnlyList<string> EmptyPlaces { get; }
 
-    /// <summary>A misspelt name must not leave a node without encryption.</summary>
+    /// <summary>Reports unknown settings, because a misspelt name must not leave a node unencrypted.</summary>
     private void FindMistakes(IConfigurationSection section)
     {
         _problems.AddRange(SettingNames.DescribeValue(section, Settings));

@@ -4,18 +4,20 @@ using System.Text;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The content of the three files of a certificate, one character for each byte.</summary>
+/// <summary>The content of a node's certificate, private key and authority files, one character for each
+/// byte.</summary>
 internal sealed record CertificateContent(string Certificate, string Key, string Authority)
 {
-    /// <summary>Returns no content: it has a private key.</summary>
+    /// <summary>Omits the content, which includes a private key.</summary>
     public override string ToString() => nameof(CertificateContent);
 }
 
-/// <summary>Reads key files and the files of a certificate, each once, so that what is checked is what is used.</summary>
+/// <summary>Reads cluster key files and certificate files. Each file is read once per load, so the content that is
+/// validated is the content that is used.</summary>
 internal static class CredentialReader
 {
-    /// <summary>A pipe, such as <c>&lt;(vault read ...)</c>, gives its content only once. A node looks at its files
-    /// again, and so does a command that reconnects.</summary>
+    /// <summary>Caches the content of pipes, such as <c>&lt;(vault read ...)</c>, which can be read only once. A node
+    /// polls its files, and a CLI command reads them again when it reconnects.</summary>
     private static readonly ConditionalWeakTable<SecuritySource, ConcurrentDictionary<string, string>> s_pipes = [];
 
     /// <exception cref="IOException">A file cannot be read.</exception>

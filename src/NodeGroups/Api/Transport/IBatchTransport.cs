@@ -1,6 +1,6 @@
 namespace NodeGroups.Transport;
 
-/// <summary>A transport that can hold the frames of one batch of the node's loop, so that they leave
+/// <summary>A transport that can buffer the frames that the node's loop sends during one batch, and write them
 /// together.</summary>
 internal interface IBatchTransport : ITransport
 {
@@ -8,10 +8,10 @@ internal interface IBatchTransport : ITransport
     /// batch at a time.</summary>
     ValueTask SendInBatchAsync(NodeAddress to, ReadOnlyMemory<byte> frame, CancellationToken cancellationToken);
 
-    /// <summary>Sends like <see cref="SendInBatchAsync"/>, but never waits for room in the peer's queue.</summary>
-    /// <returns>False if there is no room: the frame is not sent.</returns>
+    /// <summary>Sends like <see cref="SendInBatchAsync"/>, but never waits for space in the peer's queue.</summary>
+    /// <returns>False if the queue is full, so the frame was not sent.</returns>
     bool TrySendInBatch(NodeAddress to, ReadOnlyMemory<byte> frame);
 
-    /// <summary>Ends the batch: its frames leave now.</summary>
+    /// <summary>Ends the batch and sends its frames.</summary>
     void EndBatch();
 }

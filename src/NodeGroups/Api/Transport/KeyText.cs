@@ -1,6 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Finds the cluster keys in a variable or a file, and explains what else stands there.</summary>
+/// <summary>Parses the cluster keys in a setting or file, and explains what is wrong with any other text in
+/// it.</summary>
 /// <remarks>No message quotes the text: any part of it can be a secret.</remarks>
 internal static class KeyText
 {
@@ -55,7 +56,7 @@ internal static class KeyText
                 throw new FormatException(Explain(word, isMoreThanPassword));
             }
 
-            // Files without a last line end leave one key directly after the other when they are joined.
+            // Concatenating files without a final line break fuses their keys.
             ReadOnlySpan<char> rest = word;
             while (rest.Length > ClusterKey.Length
                 && rest[ClusterKey.Length..].StartsWith(Prefix, StringComparison.Ordinal))
@@ -70,8 +71,8 @@ internal static class KeyText
         return keys;
     }
 
-    /// <summary>A key that touches the last word of a comment was appended to a file without a last line end. It is
-    /// not taken, as a key that somebody has turned into a comment must never count.</summary>
+    /// <summary>Throws if a key is fused to the end of a comment, as when it was appended to a file without a final
+    /// line break. The key is not used, because a commented-out key must never be accepted.</summary>
     private static void ThrowIfKeyIsJoinedTo(string comment)
     {
         int start = comment.LastIndexOf(Prefix, StringComparison.Ordinal);
@@ -83,14 +84,14 @@ internal static class KeyText
         }
     }
 
-    /// <summary>Returns whether people write this character before a key that they keep in a comment. Any other may be
-    /// the end of a word or of another key.</summary>
+    /// <summary>Returns whether people write this character before a commented-out key. Any other character may be the
+    /// end of a word or of another key.</summary>
     private static bool SetsKeyApart(char before) => char.IsWhiteSpace(before)
         || before is '#' or '=' or ':' or '(' or '[' or '<'
         || s_separators.Contains(before) || s_quotes.Contains(before);
 
-    /// <summary>A new key is the advice only for what may be a password: it would cut a node off from its
-    /// cluster.</summary>
+    /// <summary>Explains why a word is not a key. It suggests creating a key only if the text may be a password,
+    /// because a new key would cut the node off from an existing cluster.</summary>
     private static string Explain(string word, bool isMoreThanPassword) =>
         word.StartsWith("ngkey", StringComparison.Ordinal)
             ? "The cluster key has a format that this version does not support. Upgrade the node."

@@ -1,9 +1,9 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Where a node's keys or certificates come from. Its text has no secret.</summary>
+/// <summary>Where a node's keys or certificates come from. Its <c>ToString</c> reveals no secret.</summary>
 internal abstract record SecuritySource;
 
-/// <summary>Keys that the program gave: the first is the node's own, all are accepted.</summary>
+/// <summary>Cluster keys that were given directly. The node presents the first key and accepts all of them.</summary>
 internal sealed record KeySource(IReadOnlyList<ClusterKey> Keys) : SecuritySource
 {
     public bool Equals(KeySource? other) =>
@@ -16,7 +16,7 @@ internal sealed record KeySource(IReadOnlyList<ClusterKey> Keys) : SecuritySourc
     private static string Format(ClusterKey key) => ClusterKey.Format(key.Secret);
 }
 
-/// <summary>A file of keys, one a line.</summary>
+/// <summary>A file of cluster keys, one per line.</summary>
 internal sealed record KeyFileSource(string Path) : SecuritySource
 {
     public override string ToString() => $"key file {Path}";
@@ -28,7 +28,7 @@ internal sealed record CertificateSource(string Certificate, string Key, string 
     public override string ToString() => $"certificate {Certificate}";
 }
 
-/// <summary>No encryption, and no warning of it.</summary>
+/// <summary>The explicit choice of no encryption, which suppresses the warning about plain text.</summary>
 internal sealed record PlainTextSource : SecuritySource
 {
     public override string ToString() => "plain text";

@@ -86,7 +86,8 @@ public sealed record TransportLimits
     /// <value>64 MiB.</value>
     public int ReceiveQueueBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>Gets what replaces <see cref="SendQueueBytes"/> for gossip, which repair can send again; null for nothing.</summary>
+    /// <summary>Gets the limit that overrides <see cref="SendQueueBytes"/> for gossip, which repair can resend; null
+    /// for no override.</summary>
     internal int? BulkLaneBytes { get; init; }
 
     /// <summary>Checks all limits.</summary>

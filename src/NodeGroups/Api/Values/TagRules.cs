@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>The rules for the tags that an application gives its node.</summary>
+/// <summary>Validates the names, number and size of the tags that an application gives its node.</summary>
 internal static class TagRules
 {
     public const int CountLimit = 32;
@@ -12,10 +12,10 @@ internal static class TagRules
     /// <summary>The tag of a node with a data folder. It does not count for the limits.</summary>
     public const string Stores = "nodegroups.stores";
 
-    /// <summary>The tag of a node with a zone. It does not count either.</summary>
+    /// <summary>The tag of a node with a zone. It does not count for the limits.</summary>
     public const string Zone = Member.ZoneTag;
 
-    /// <summary>Returns a sentence about the first rule that tags break; null if they keep all.</summary>
+    /// <summary>Describes the first rule that the tags break; null if they are valid.</summary>
     public static string? FindProblem(ICollection<KeyValuePair<string, string>> tags)
     {
         long bytes = 0;
@@ -39,7 +39,7 @@ internal static class TagRules
             : null;
     }
 
-    /// <summary>Returns a sentence about the rule that a tag's name breaks; null if it keeps all.</summary>
+    /// <summary>Describes the rule that a tag's name breaks; null if it is valid.</summary>
     public static string? FindProblem(string name) =>
         !NameRules.IsValid(name) ? $"Tags must have names of {NodeOptionsValidator.NameRule}."
         : ReservedNames.Contains(name)
