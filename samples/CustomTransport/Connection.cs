@@ -11,8 +11,8 @@ internal sealed class Connection(Socket socket, Outbox outbox) : IDisposable
 
     public Outbox Outbox => outbox;
 
-    /// <summary>Gets or sets the other end. Before the handshake, it has no id, and an address only if this end
-    /// dials.</summary>
+    /// <summary>Gets or sets the node at the other end. Before the handshake, its id is unknown, and its address is
+    /// known only if this node dialled.</summary>
     public Peer Peer { get; set; }
 
     /// <summary>Runs until the peer closes the connection, and throws if it breaks.</summary>
@@ -25,7 +25,7 @@ internal sealed class Connection(Socket socket, Outbox outbox) : IDisposable
         }
     }
 
-    /// <summary>Closes the socket and the outbox, which ends the writer, too.</summary>
+    /// <summary>Closes the socket and the outbox, which also stops the writer.</summary>
     public void Dispose()
     {
         outbox.Discard();
@@ -42,13 +42,13 @@ internal sealed class Connection(Socket socket, Outbox outbox) : IDisposable
             }
             finally
             {
-                // The peer reads what is left and closes its end, which ends the reader here.
+                // The peer reads the remaining frames and closes its end, which stops this node's reader.
                 socket.Shutdown(SocketShutdown.Send);
             }
         }
         catch (Exception exception) when (exception is IOException or SocketException or ObjectDisposedException)
         {
-            // The reader reports the end, after the frames that have arrived before it.
+            // The reader reports the failure, after it has delivered the frames that arrived earlier.
         }
     }
 }

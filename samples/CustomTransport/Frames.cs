@@ -2,7 +2,8 @@ using System.Buffers.Binary;
 
 namespace CustomTransportSample;
 
-/// <summary>Cuts a stream into frames. Each starts with its whole length, so it needs no envelope.</summary>
+/// <summary>Splits a stream into frames. Each frame starts with its total length, so the transport needs no header of
+/// its own.</summary>
 internal static class Frames
 {
     public const int LengthBytes = sizeof(uint);

@@ -5,13 +5,14 @@ using NodeGroups.Protocol;
 
 namespace CustomTransportSample;
 
-/// <summary>The handshake: both ends say who they are, and each judges the other.</summary>
+/// <summary>The handshake: both nodes send their identity, and each checks that the other belongs to its
+/// cluster.</summary>
 internal sealed class Greeting(TransportContext context, NodeAddress address)
 {
     private const string Version = "unix/1";
 
-    /// <summary>Introduces this node, and returns the other one.</summary>
-    /// <exception cref="InvalidDataException">The other end is no node of this cluster.</exception>
+    /// <summary>Sends this node's identity, and returns the other node's identity.</summary>
+    /// <exception cref="InvalidDataException">The other end is not a node of this cluster.</exception>
     public async Task<Peer> ExchangeAsync(Stream stream, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

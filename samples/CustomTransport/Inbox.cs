@@ -4,7 +4,7 @@ using NodeGroups.Protocol;
 
 namespace CustomTransportSample;
 
-/// <summary>The frames and signals of all connections, which wait for the node. Thread-safe.</summary>
+/// <summary>Queues the received frames and signals of all connections until the node reads them. Thread-safe.</summary>
 internal sealed class Inbox(TransportLimits limits)
 {
     private readonly Channel<ReceivedFrame> _queue = Channel.CreateBounded<ReceivedFrame>(
@@ -13,7 +13,8 @@ internal sealed class Inbox(TransportLimits limits)
     public IAsyncEnumerable<ReceivedFrame> ReadAllAsync(CancellationToken cancellationToken) =>
         _queue.Reader.ReadAllAsync(cancellationToken);
 
-    /// <summary>Waits for room. Meanwhile the connection is not read, which holds its peer back.</summary>
+    /// <summary>Queues a frame, and waits if the queue is full. The connection is not read meanwhile, which slows the
+    /// sender down (back-pressure).</summary>
     public async ValueTask AddAsync(ReceivedFrame frame)
     {
         try

@@ -3,20 +3,20 @@ using System.Threading.Channels;
 
 namespace CustomTransportSample;
 
-/// <summary>A queue of frames that is limited by their size. The last frame may exceed the limit, so that any frame fits
-/// into an empty lane. Thread-safe.</summary>
+/// <summary>A queue of outgoing frames with a limit in bytes. The last frame may exceed the limit, so that any frame
+/// fits into an empty lane. Thread-safe.</summary>
 internal sealed class Lane(int byteLimit)
 {
     private readonly Channel<byte[]> _frames = Channel.CreateUnbounded<byte[]>();
     private readonly Channel<bool> _hasShrunk = Channel.CreateBounded<bool>(1);
 
-    // A lock that senders get in the order in which they came, so that their frames stay in order.
+    // A first-in, first-out lock, which keeps the frames of waiting senders in order.
     private readonly Channel<bool> _turn = Channel.CreateBounded<bool>(1);
     private long _bytes;
 
     public bool IsFull => Volatile.Read(ref _bytes) >= byteLimit;
 
-    /// <summary>Waits for room, and queues a frame.</summary>
+    /// <summary>Waits until the lane has space, and queues a frame.</summary>
     /// <returns>False if the lane is closed.</returns>
     public async ValueTask<bool> AddAsync(byte[] frame, CancellationToken cancellationToken)
     {
@@ -49,7 +49,7 @@ internal sealed class Lane(int byteLimit)
         return true;
     }
 
-    /// <summary>Refuses further frames, also those that wait for room.</summary>
+    /// <summary>Refuses further frames, including the frames of waiting senders.</summary>
     public void Close()
     {
         _frames.Writer.TryComplete();

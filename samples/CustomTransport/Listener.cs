@@ -8,7 +8,7 @@ internal sealed record Listener(NodeAddress Address, Socket Socket, FileStream R
 {
     public void Dispose()
     {
-        // This deletes the socket's file, which a successor may own as soon as the reservation ends.
+        // Dispose the socket first. That deletes its file, which another node may own once the reservation ends.
         Socket.Dispose();
         Reservation.Dispose();
     }

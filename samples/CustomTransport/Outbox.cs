@@ -5,7 +5,8 @@ using NodeGroups.Protocol;
 
 namespace CustomTransportSample;
 
-/// <summary>The frames that wait for one connection, in two lanes. Thread-safe.</summary>
+/// <summary>Queues the outgoing frames of one connection in two lanes, so that membership frames can overtake messages.
+/// Thread-safe.</summary>
 internal sealed class Outbox(TransportLimits limits, Traffic traffic)
 {
     private readonly Lane _membership = new(limits.MembershipQueueBytes);
@@ -14,7 +15,8 @@ internal sealed class Outbox(TransportLimits limits, Traffic traffic)
     // Lets the writer wait for both lanes at once.
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(1);
 
-    /// <summary>Queues a frame. A message waits for room, whereas a probe would be useless by then.</summary>
+    /// <summary>Queues a frame. If its lane is full, a message waits, but a membership frame is dropped, because a late
+    /// probe is useless.</summary>
     public async ValueTask AddAsync(byte[] frame, CancellationToken cancellationToken)
     {
         Lane lane = FrameHeader.IsMembership(frame) ? _membership : _messages;
@@ -55,7 +57,7 @@ internal sealed class Outbox(TransportLimits limits, Traffic traffic)
         }
     }
 
-    /// <summary>Takes no more frames. Those that are queued are still written.</summary>
+    /// <summary>Stops accepting frames. Queued frames are still written.</summary>
     public void Close()
     {
         _membership.Close();
@@ -64,7 +66,7 @@ internal sealed class Outbox(TransportLimits limits, Traffic traffic)
         _wake.Writer.TryComplete();
     }
 
-    /// <summary>Takes no more frames, and drops those that are queued.</summary>
+    /// <summary>Stops accepting frames, and drops the queued frames.</summary>
     public void Discard()
     {
         Close();

@@ -12,7 +12,7 @@ RpcMethod<string, string> getName = RpcMethod.Create<string, string>("name");
 Topic<byte[]> files = Topic.Create<byte[]>("files");
 using CancellationTokenSource limit = new(TimeSpan.FromSeconds(60));
 
-// Only this user can enter the folder, which keeps strangers out of the cluster.
+// Only this user can access the folder, which keeps other users out of the cluster.
 DirectoryInfo folder = Directory.CreateTempSubdirectory("nodes-");
 UnixTransportFactory sockets = new(folder.FullName);
 try

@@ -49,7 +49,7 @@ internal sealed class SocketFolder(string folder)
         Listener listener = new(address, CreateSocket(), reservation);
         try
         {
-            // A killed process leaves its socket's file behind, but not its lock.
+            // A killed process leaves its socket file behind. This node holds the lock, so any such file is stale.
             File.Delete(PathOf(address, "sock"));
             listener.Socket.Bind(EndPointOf(address));
             listener.Socket.Listen();

@@ -5,7 +5,8 @@ using NodeGroups.Protocol;
 
 namespace CustomTransportSample;
 
-/// <summary>Opens and accepts the connections of one node, and tells the node what becomes of them.</summary>
+/// <summary>The transport of one node over Unix sockets. It opens and accepts connections, and reports their state to
+/// the node as signals.</summary>
 internal sealed partial class UnixTransport : ITransport
 {
     private static readonly TimeSpan s_flushLimit = TimeSpan.FromSeconds(5);
@@ -69,7 +70,8 @@ internal sealed partial class UnixTransport : ITransport
     public IAsyncEnumerable<ReceivedFrame> ReceiveAllAsync(CancellationToken cancellationToken) =>
         _inbox.ReadAllAsync(cancellationToken);
 
-    /// <summary>Sends what is queued, because the node's goodbye is among it.</summary>
+    /// <summary>Sends the queued frames before closing, because they include the node's announcement that it is
+    /// leaving.</summary>
     public async ValueTask DisposeAsync()
     {
         Task ended;
@@ -152,7 +154,7 @@ internal sealed partial class UnixTransport : ITransport
             LogFailed(exception is InvalidDataException ? LogLevel.Warning : LogLevel.Debug, end, exception.Message);
         }
 
-        // Before the signal: the node answers it with a probe, which must dial anew.
+        // Remove the connection before signalling. The node reacts with a probe, which must dial a new connection.
         Remove(connection);
         if (!connection.Peer.Address.IsNone)
         {
@@ -160,7 +162,7 @@ internal sealed partial class UnixTransport : ITransport
         }
     }
 
-    /// <summary>Dials if need be, shakes hands, and carries frames until the connection ends.</summary>
+    /// <summary>Dials if necessary, performs the handshake, and carries frames until the connection ends.</summary>
     private async Task<PeerSignal> ConverseAsync(Connection connection)
     {
         NodeAddress dialled = connection.Peer.Address;
@@ -192,7 +194,8 @@ internal sealed partial class UnixTransport : ITransport
         NodeId former;
         lock (_gate)
         {
-            // Answers take the connection that the peer has opened. If both have dialled, each writes to its own.
+            // Replies reuse the connection that the peer opened. If both nodes dialled, each writes to its own
+            // connection.
             _routes.TryAdd(peer.Address, connection);
             former = _lastIds.GetValueOrDefault(peer.Address, peer.Id);
             _lastIds[peer.Address] = peer.Id;

@@ -3,8 +3,8 @@ using NodeGroups;
 namespace CustomTransportSample;
 
 /// <summary>Connects the nodes of one machine through Unix sockets.</summary>
-/// <param name="folder">The folder of the sockets, the same for all nodes. Whoever can enter it can pass for any node,
-/// so keep other users out.</param>
+/// <param name="folder">The folder of the sockets, the same for all nodes. Anyone with access to it can impersonate any
+/// node, so keep other users out.</param>
 public sealed class UnixTransportFactory(string folder) : ITransportFactory
 {
     /// <summary>Gets the traffic of all transports of this factory.</summary>
