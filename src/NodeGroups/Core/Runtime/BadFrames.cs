@@ -21,7 +21,7 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
     /// <summary>Gets the number of frames whose sender had no id.</summary>
     public long WithoutSender => Volatile.Read(ref _withoutSender);
 
-    /// <summary>Counts a frame whose sender has no id, and logs the first.</summary>
+    /// <summary>Counts a frame whose sender has no id, and logs the first such frame.</summary>
     public void RecordWithoutSender()
     {
         if (Interlocked.Increment(ref _withoutSender) == 1)
@@ -30,7 +30,7 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
         }
     }
 
-    /// <summary>Closes the connection that delivered a frame.</summary>
+    /// <summary>Logs an invalid frame, and closes its connection if the transport supports that.</summary>
     public void Refuse(Peer from, DecodeError error, Exception? exception)
     {
         (TransportFailureReason reason, string problem, string cure) = error switch

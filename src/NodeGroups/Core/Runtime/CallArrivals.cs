@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Remembers the other nodes that called handlers of the application in the last second, and counts calls of
-/// the library. Thread-safe.</summary>
+/// <summary>Remembers which nodes called the application's handlers in the last second, so that a shutdown can notify
+/// them. Also counts calls to the library's own handlers. Thread-safe.</summary>
 internal sealed class CallArrivals(INodeLoop loop, NodeId self)
 {
     private const int Limit = 4096;
@@ -13,10 +13,9 @@ internal sealed class CallArrivals(INodeLoop loop, NodeId self)
     private readonly Dictionary<NodeId, (Peer Caller, MonotonicTime Last)> _callers = [];
     private MonotonicTime _cleaned;
 
-    /// <summary>The latest record. Calls come in bursts, and a batch of the loop has one time.</summary>
+    /// <summary>The last recorded caller and batch time, so that a burst of calls takes the lock only once.</summary>
     private (NodeId Caller, MonotonicTime At) _latest;
 
-    /// <summary>Gets how many calls the library has handled here.</summary>
     public long LibraryCalls { get; private set; }
 
     public IReadOnlyList<Peer> Recent
@@ -31,7 +30,8 @@ internal sealed class CallArrivals(INodeLoop loop, NodeId self)
         }
     }
 
-    /// <summary>Records a call. For the loop, so a full table is cleaned once a second at most.</summary>
+    /// <summary>Records a call. This runs on the node's loop, so a full table is cleaned at most once a
+    /// second.</summary>
     public void Record(in Peer caller, string method)
     {
         if (ReservedNames.Contains(method))

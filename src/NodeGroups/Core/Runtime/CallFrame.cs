@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Identifies the frame of a request or a reply.</summary>
-/// <param name="To">Its receiver.</param>
-/// <param name="CallId">The number of its call.</param>
-/// <param name="IsReply">Whether it is the reply, so that the handler has run.</param>
+/// <summary>Identifies the call to which an outgoing request or reply frame belongs.</summary>
+/// <param name="To">The frame's receiver.</param>
+/// <param name="CallId">The call's id.</param>
+/// <param name="IsReply">Whether the frame is a reply, which means that the handler has run.</param>
 internal readonly record struct CallFrame(Peer To, ulong CallId, bool IsReply);

@@ -4,7 +4,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Ends the calls whose request or reply this node cannot keep, so that their callers need not wait for a
+/// <summary>Fails a call whose request or reply was dropped for lack of memory, so that the caller need not wait for a
 /// timeout. Thread-safe.</summary>
 internal sealed class DroppedCalls(INodeLoop loop, ILogger logger, TimeProvider time)
 {

@@ -2,22 +2,24 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Decides when the gossip that has gathered in the machine leaves. For the loop alone.</summary>
-/// <remarks>It leaves at the end of each batch. But a publisher in a loop makes a batch of each message. Then it leaves
-/// when the thread pool gets to it: at once on an idle machine, in ever longer runs on a busy one.</remarks>
+/// <summary>Decides when to send the gossip that the state machine has queued. Only the node's loop may use
+/// it.</summary>
+/// <remarks>Gossip is normally sent at the end of each batch. But a publisher in a tight loop causes one batch per
+/// message, and would get one frame per message. So during a burst, the flush is queued to the thread pool. An idle
+/// pool runs it at once, and a busy pool runs it later, when more messages can share a frame.</remarks>
 internal sealed class GossipFlush(INodeLoop loop, LoopGuard guard) : ILoopInput, IThreadPoolWorkItem
 {
-    /// <summary>A publication that follows so soon belongs to a burst.</summary>
+    /// <summary>A publication within this time after the last flush belongs to a burst.</summary>
     private static readonly TimeSpan s_burstPause = TimeSpan.FromMicroseconds(200);
 
     private MonotonicTime _burstEnd;
     private bool _isScheduled;
 
-    /// <summary>Gets or sets a value indicating whether this batch has let a waiting publication pass. Its publisher
-    /// is likely to go on with a burst, which should leave as one run.</summary>
+    /// <summary>Gets or sets whether this batch has released a waiting publisher. That publisher is likely to continue
+    /// with a burst, which should be sent as one run.</summary>
     public bool HasResumed { get; set; }
 
-    /// <summary>Ends a batch.</summary>
+    /// <summary>Sends the queued gossip at the end of a batch, or schedules the send.</summary>
     /// <param name="machine">The machine.</param>
     /// <param name="effects">Receives the effects.</param>
     /// <param name="isPublication">Whether the last input was a publication.</param>
@@ -56,7 +58,7 @@ internal sealed class GossipFlush(INodeLoop loop, LoopGuard guard) : ILoopInput,
         }
         catch (Exception exception)
         {
-            // What has gathered leaves with the next batch.
+            // The next batch sends the queued gossip.
             Volatile.Write(ref _isScheduled, false);
             guard.Report("sending queued messages", exception);
         }

@@ -4,11 +4,12 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Chooses the members of a group that this node queries for its own needs. Thread-safe.</summary>
+/// <summary>Chooses which members of a group the library sends its own queries to, for example to fetch or compare
+/// shared values. Thread-safe.</summary>
 internal sealed class GroupPartners(NodeContext context, GroupState group)
 {
-    /// <summary>With fewer suitable neighbours, as during an upgrade, a few members could compare only among
-    /// themselves.</summary>
+    /// <summary>With fewer suitable neighbours, as during an upgrade, any member may be chosen. Otherwise, a few
+    /// members might compare only among themselves.</summary>
     private const int EnoughNeighbours = 5;
 
     private static readonly TimeSpan s_shortestQuery = TimeSpan.FromSeconds(2);
@@ -16,15 +17,14 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
 
     private volatile Neighbourhood? _neighbourhood;
 
-    /// <summary>Gets the time for an answer, after which the next partner is queried. It grows with the group, because
-    /// many members may have the same partner, and each further query would add to the load.</summary>
+    /// <summary>Gets the timeout after which the next partner is queried. It grows with the group, because many members
+    /// may have the same partner, and each further query would add to the load.</summary>
     public CallOptions QueryOptions =>
         new() { Timeout = TimeSpan.Max(s_shortestQuery, s_queryPerMember * group.View.Members.Count) };
 
     /// <summary>Returns the other members in random order, slow and suspected ones last.</summary>
-    /// <param name="prefersConnected">Whether those with an open connection come first, because they answer
-    /// sooner. In a large group they always do, and of these the neighbours, so that other connections can
-    /// close.</param>
+    /// <param name="prefersConnected">Whether connected members come first, because they reply sooner. In a large group
+    /// they always do, with neighbours ahead of the rest, so that other connections can close.</param>
     public List<Member> Choose(bool prefersConnected)
     {
         GroupView view = group.View;
@@ -42,10 +42,10 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
         ];
     }
 
-    /// <summary>Returns the partner of a regular comparison; null if no member suits.</summary>
+    /// <summary>Returns a random partner for a periodic comparison; null if no member is suitable.</summary>
     /// <param name="suits">Returns whether a member can compare.</param>
-    /// <param name="hasLastFailed">Whether the last comparison has failed. This node may be cut off from its neighbours
-    /// then, so any member may be the next.</param>
+    /// <param name="hasLastFailed">Whether the last comparison failed. Any member may then be chosen, because a
+    /// partition may separate this node from its neighbours.</param>
     public Member? ChooseForRepair(Func<Member, bool> suits, bool hasLastFailed)
     {
         GroupView view = group.View;
@@ -70,8 +70,8 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
     public Member? FindSeedNode() =>
         group.View.Find(context.Runtime.Machine.SeedNodeId) is { Status: MemberStatus.Alive } seed ? seed : null;
 
-    /// <summary>Returns whether this node is connected to nearly all members, as a seed node is that has just
-    /// admitted them. Gossip would make new members open connections, and later ones fetch it as
+    /// <summary>Returns whether this node is connected to over 90% of the members, like a seed node that has just
+    /// admitted them. Gossip would make new members open connections, and later members would fetch it as
     /// history.</summary>
     public bool AreCallsCheaperThanGossip()
     {

@@ -1,19 +1,20 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>A node or group of the library, as opposed to a fake of <see cref="INode"/> or <see cref="IGroup"/>.
-/// Extension methods find the node's clock and log here.</summary>
+/// <summary>Gives extension methods access to the internals of a real node or group, such as its clock and logger. A
+/// fake <see cref="INode"/> or <see cref="IGroup"/> does not implement it.</summary>
 internal interface INodeParts
 {
     /// <exception cref="InvalidOperationException">The node has not started.</exception>
     NodeContext Context { get; }
 
-    /// <summary>Waits for the start. Only a container's node exists before that.</summary>
+    /// <summary>Waits until the node has started. Only a node from dependency injection exists before
+    /// startup.</summary>
     Task WhenStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Starts the node unless it has started, and waits for that.</summary>
+    /// <summary>Starts the node if necessary, and waits until it has started.</summary>
     Task EnsureStartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Adds work for the end of the node's container.</summary>
+    /// <summary>Registers a callback for the shutdown of a node from dependency injection.</summary>
     void HandOverAtStop(Func<INode?, CancellationToken, Task> handOver)
     {
     }

@@ -1,16 +1,17 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The work on the keys of one group, as the node sees it.</summary>
+/// <summary>The job that runs for each key that this node owns in one group, as shutdown and health checks see
+/// it.</summary>
 internal interface IOwnedWork
 {
     GroupName Group { get; }
 
-    /// <summary>Gets whether the work on a key keeps failing, or the node has left the group for that reason.</summary>
+    /// <summary>Gets whether the job keeps failing for a key, or the node has left the group for that reason.</summary>
     bool KeepsFailing { get; }
 
-    /// <summary>Returns the number of keys whose work runs.</summary>
+    /// <summary>Returns the number of keys whose job is running.</summary>
     int CountWorking();
 
-    /// <summary>Cancels the work, and waits a limited time for its end. Never throws.</summary>
+    /// <summary>Cancels the jobs, and waits a limited time for them to end. Never throws.</summary>
     Task StopAsync();
 }

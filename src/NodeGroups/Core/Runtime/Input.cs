@@ -2,11 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>An input of the node's loop.</summary>
+/// <summary>An item in the mailbox of the node's loop: a received message, a command or a timer tick.</summary>
 /// <param name="From">The sender of the message.</param>
 /// <param name="Item">A <see cref="ProtocolMessage"/>, a <see cref="NodeCommand"/> or an <see cref="ILoopInput"/>; null
 /// for the timer.</param>
-/// <param name="Done">Is completed when the input has been processed; null if no thread waits for it.</param>
+/// <param name="Done">Completes when the input has been processed; null if nobody waits for it.</param>
 internal readonly record struct Input(Peer From, object? Item, TaskCompletionSource? Done)
 {
     public static Input Of(in Peer from, ProtocolMessage message) => new(from, message, null);

@@ -3,7 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts the inputs on which the machine failed, and logs them at a limited rate. Thread-safe.</summary>
+/// <summary>Counts the exceptions that the node's loop catches while it processes inputs, and logs them at a limited
+/// rate. Thread-safe.</summary>
 internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
 {
     private readonly RateLimitedLog _log =
@@ -17,7 +18,7 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
     public static InvalidOperationException ToException(Exception cause) =>
         new("The node could not complete the operation. See the inner exception.", cause);
 
-    /// <summary>Never throws, as its callers have to continue.</summary>
+    /// <summary>Counts and logs an exception. Never throws, because the loop must continue.</summary>
     public void Record(Exception exception)
     {
         Interlocked.Increment(ref _count);
@@ -30,7 +31,7 @@ internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
         }
         catch (Exception)
         {
-            // There is no memory for the line. The count remains.
+            // There is no memory for the log entry. The failure is still counted.
         }
     }
 

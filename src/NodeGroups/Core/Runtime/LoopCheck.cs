@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Finds out whether the node's loop still processes its inputs. Thread-safe.</summary>
+/// <summary>Checks for the liveness health check that the node's loop still processes its inputs.
+/// Thread-safe.</summary>
 /// <param name="post">Posts a marker to the loop, which completes it.</param>
 /// <param name="time">The node's clock.</param>
 internal sealed class LoopCheck(Action<TaskCompletionSource> post, TimeProvider time)
@@ -12,8 +13,8 @@ internal sealed class LoopCheck(Action<TaskCompletionSource> post, TimeProvider 
     private TaskCompletionSource? _marker;
     private long _postedAt;
 
-    /// <summary>Returns whether the loop has processed the marker of an earlier call, or may still do so in
-    /// time.</summary>
+    /// <summary>Returns false if the marker of an earlier call is overdue. Posts a new marker if none is
+    /// pending.</summary>
     public bool IsAnswering()
     {
         TaskCompletionSource marker;
@@ -34,7 +35,7 @@ internal sealed class LoopCheck(Action<TaskCompletionSource> post, TimeProvider 
         }
         catch (Exception)
         {
-            // The loop would never complete this marker, and so seem to stand still for good.
+            // The loop would never complete this marker, and would appear stuck forever.
             marker.TrySetResult();
             throw;
         }

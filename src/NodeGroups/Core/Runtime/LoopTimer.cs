@@ -2,10 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The one timer of a node's loop. It requests a batch at the machine's next deadline.</summary>
+/// <summary>The single timer of a node's loop. It wakes the loop at the state machine's next deadline.</summary>
 internal sealed class LoopTimer : IDisposable
 {
-    /// <summary>A batch that comes early by this much is worth a change of the timer.</summary>
+    /// <summary>The timer is postponed only if it would otherwise fire at least this much too early.</summary>
     private static readonly TimeSpan s_early = TimeSpan.FromMilliseconds(100);
 
     private readonly ITimer _timer;
@@ -16,10 +16,6 @@ internal sealed class LoopTimer : IDisposable
     private bool _isDelayed;
     private int _isRequested;
 
-    /// <summary>Creates a stopped timer.</summary>
-    /// <param name="time">The node's clock.</param>
-    /// <param name="now">Returns the time since the node started.</param>
-    /// <param name="requestBatch">Requests a batch of the loop.</param>
     public LoopTimer(TimeProvider time, Func<MonotonicTime> now, Action requestBatch)
     {
         _now = now;
@@ -28,10 +24,10 @@ internal sealed class LoopTimer : IDisposable
             static timer => ((LoopTimer)timer!).Elapse(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Returns how long the batch that the timer was set for is overdue. For the loop alone.</summary>
+    /// <summary>Returns how overdue the timer's batch is. Only the node's loop may call it.</summary>
     public TimeSpan LatenessAt(MonotonicTime now) => now > _due ? now - _due : TimeSpan.Zero;
 
-    /// <summary>Notes that the requested batch has started. For the loop alone.</summary>
+    /// <summary>Records that the requested batch has started. Only the node's loop may call it.</summary>
     public void OnBatch()
     {
         Volatile.Write(ref _isRequested, 0);
@@ -39,8 +35,9 @@ internal sealed class LoopTimer : IDisposable
         _isDelayed = false;
     }
 
-    /// <summary>Sets the timer. If the deadline moves to a later time, the timer follows once, as when a probe is
-    /// answered; after that, one harmless early batch costs less than many changes. For the loop alone.</summary>
+    /// <summary>Sets the timer. Only the node's loop may call it.</summary>
+    /// <remarks>The deadline often moves later, as when a probe is acknowledged. The timer is postponed only once,
+    /// because one harmless early wake-up costs less than many timer changes.</remarks>
     /// <param name="next">The machine's next deadline.</param>
     public void Arm(MonotonicTime next)
     {

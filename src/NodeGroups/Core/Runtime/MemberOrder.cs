@@ -1,9 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The order in which this node queries members for its own needs, where any of them would do.</summary>
+/// <summary>Ranks members by responsiveness, for the library's queries that any member could reply to.</summary>
 internal static class MemberOrder
 {
-    /// <summary>Returns 0 for a prompt member, 1 for a slow one, and 2 for a suspected one.</summary>
+    /// <summary>Returns 0 for a responsive member, 1 for a slow member, and 2 for a suspected member.</summary>
     public static int RankOf(Member member, INodeLoop loop)
     {
         if (member.Status == MemberStatus.Suspect)

@@ -4,10 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The common objects of the parts of a node.</summary>
-/// <param name="runtime">The node's loop.</param>
-/// <param name="options">The node's options.</param>
-/// <param name="calls">The node's calls that have not ended.</param>
+/// <summary>Holds the objects that all components of a node share, such as its loop, transport and groups, and tracks
+/// how far shutdown has progressed.</summary>
 internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, PendingCalls calls)
 {
     private volatile bool _isStopping;
@@ -55,26 +53,26 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     /// <summary>Gets or sets the distributed cache; null if the node has none.</summary>
     public ICacheShutdown? Cache { get; set; }
 
-    /// <summary>Gets or sets the function that lets integrations publish what they have queued. It never throws, and gets
-    /// <see cref="ShutdownBudget.HostTimeout"/>.</summary>
+    /// <summary>Gets or sets the callback that lets integrations publish their queued messages at shutdown. It receives
+    /// <see cref="ShutdownBudget.HostTimeout"/> and never throws.</summary>
     public Func<CancellationToken, Task>? PublishQueued { get; set; }
 
     /// <summary>Gets whether other nodes may change this one.</summary>
     public Permission Permission { get; } = new(runtime.Machine.Settings.Id, options.Authorize);
 
-    /// <summary>Gets whether a tool may act through this node as a member does. Members need no permission.</summary>
-    /// <remarks>With a cluster key, the tool could be any member anyway. With certificates, only the application knows
-    /// whether it may.</remarks>
+    /// <summary>Gets the permission check for operations that members may always use, and tools only if
+    /// authorized.</summary>
+    /// <remarks>A tool with the cluster key could pose as a member anyway, so it is allowed by default. With
+    /// certificates, only the application can decide.</remarks>
     public Permission MembersAndTools => field ??= new Permission(Id, AuthorizeTools)
     {
         IsFree = caller => Groups.Running.View.Contains(caller),
     };
 
-    /// <summary>Gets the application's answer to tools; null for yes.</summary>
+    /// <summary>Gets the callback that authorizes tools; null if all are allowed.</summary>
     public Func<CallContext, bool>? AuthorizeTools =>
         options.Authorize ?? (options.Security?.Source is CertificateSource ? static _ => false : null);
 
-    /// <summary>Gets the log of the node itself.</summary>
     public required ILogger Logger { get; init; }
 
     public bool IsStopping => _isStopping;
@@ -86,7 +84,7 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     public bool HasFoundPortClosed(NodeAddress address, CallResult result) => result == CallResult.Unreachable
         && (Transport as IInspectableTransport)?.ProblemAt(address) == IInspectableTransport.IsClosedPort;
 
-    /// <summary>Records that the stop has begun. The application's running code can still use the node.</summary>
+    /// <summary>Records that shutdown has started. The application's running code can still use the node.</summary>
     public void Stop()
     {
         Loops.OnStopping();
@@ -103,10 +101,10 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     /// <summary>Refuses every further operation of the application.</summary>
     public void RefuseCalls() => _refusesCalls = true;
 
-    /// <exception cref="ObjectDisposedException">The node stops or has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The node is shutting down or has stopped.</exception>
     public void ThrowIfStopping() => ThrowIf(_isStopping, "The node is shutting down or has stopped.");
 
-    /// <exception cref="ObjectDisposedException">The node is no member any more.</exception>
+    /// <exception cref="ObjectDisposedException">The node has left the cluster.</exception>
     public void ThrowIfLeft()
     {
         ThrowIfStopped();

@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Logs the notices of the machine, at most ten a second of each kind. Before that, it records in the history
-/// those about members.</summary>
+/// <summary>Logs the events that the protocol's state machine reports, at most ten of each kind per second. It first
+/// records membership events in the <see cref="MemberHistory"/>.</summary>
 internal sealed class NoticeLog
 {
     private readonly ILogger _logger;
@@ -38,7 +38,7 @@ internal sealed class NoticeLog
         }
     }
 
-    /// <summary>Writes the lines that wait to be merged with others.</summary>
+    /// <summary>Writes the log entries that were delayed to be merged with others.</summary>
     public void Flush()
     {
         _joins.Flush();
@@ -112,7 +112,8 @@ internal sealed class NoticeLog
         write?.Invoke();
     }
 
-    /// <summary>Warns only if the suppressed lines would have: many joins at once are no reason to act.</summary>
+    /// <summary>Logs the number of suppressed entries. This is a warning only if they were warnings or errors, because
+    /// many joins at once require no action.</summary>
     private void WriteLeftOut(ProtocolNoticeKind kind, long count)
     {
         string name = kind.ToString();

@@ -1,14 +1,15 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The work on keys that runs on a node, and has to stop before the node leaves. Thread-safe.</summary>
+/// <summary>Tracks the jobs that a node runs for the keys it owns, one per group, so that shutdown can stop them before
+/// the node leaves. Thread-safe.</summary>
 internal sealed class OwnedWorkTable
 {
     private readonly Lock _lock = new();
     private IOwnedWork[] _running = [];
     private bool _isClosed;
 
-    /// <summary>Adds work until the result is disposed.</summary>
-    /// <exception cref="InvalidOperationException">The group has work already.</exception>
+    /// <summary>Registers a job until the result is disposed.</summary>
+    /// <exception cref="InvalidOperationException">The group already has a job.</exception>
     /// <exception cref="ObjectDisposedException">The node is stopping.</exception>
     public IDisposable Add(IOwnedWork work)
     {
@@ -27,14 +28,14 @@ internal sealed class OwnedWorkTable
         }
     }
 
-    /// <summary>Returns the number of keys whose work runs, in all groups.</summary>
+    /// <summary>Returns the number of keys whose job is running, in all groups.</summary>
     public long CountWorking() => Volatile.Read(ref _running).Sum(static work => work.CountWorking());
 
-    /// <summary>Returns the groups whose work keeps failing, by name.</summary>
+    /// <summary>Returns the groups whose job keeps failing, ordered by name.</summary>
     public GroupName[] FindFailing() =>
         [.. from work in Volatile.Read(ref _running) where work.KeepsFailing orderby work.Group select work.Group];
 
-    /// <summary>Refuses further work, and returns what runs.</summary>
+    /// <summary>Refuses further jobs, and returns the registered jobs.</summary>
     public IOwnedWork[] Close()
     {
         lock (_lock)

@@ -5,8 +5,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Reads frames from the transport and posts their messages to the loop. While its queue is full, the
-/// transport has to wait.</summary>
+/// <summary>Reads frames from the transport, decodes them, and posts the messages to the node's loop. Reading pauses
+/// while the loop's mailbox is full.</summary>
 internal sealed class ReceivePump(
     NodeRuntime runtime, ITransport transport, DialProblems dials, ILogger logger, TimeProvider timeProvider)
 {
@@ -20,7 +20,7 @@ internal sealed class ReceivePump(
     private long _unreadable;
     private long _misdirected;
 
-    /// <summary>The number of frames that were no message.</summary>
+    /// <summary>The number of frames that could not be decoded.</summary>
     public long Unreadable => Volatile.Read(ref _unreadable);
 
     /// <summary>The number of frames for another node, such as an earlier one at this address.</summary>
@@ -113,10 +113,10 @@ internal sealed class ReceivePump(
         return more && _held.Count < BatchLimit ? ValueTask.CompletedTask : PostAsync(cancellationToken);
     }
 
-    /// <summary>Adds a frame to the messages that are posted together.</summary>
+    /// <summary>Decodes a frame, and adds its message to the inputs that are posted together.</summary>
     /// <param name="received">The frame.</param>
     /// <param name="isPooled">Whether its memory will be used again.</param>
-    /// <returns>False if it is no message, and its connection was closed.</returns>
+    /// <returns>False if the frame is invalid and was refused.</returns>
     private bool Hold(in ReceivedFrame received, bool isPooled)
     {
         if (received.Signal != PeerSignal.None)
@@ -149,7 +149,7 @@ internal sealed class ReceivePump(
         return true;
     }
 
-    /// <summary>Decodes a frame. Whatever the decoder throws, it costs one frame.</summary>
+    /// <summary>Decodes a frame. An exception of the decoder is returned as an error.</summary>
     private DecodeError Decode(
         ReadOnlyMemory<byte> frame, bool isPooled, out NodeId to, out ProtocolMessage? message, out Exception? failure)
     {
@@ -176,7 +176,8 @@ internal sealed class ReceivePump(
         runtime.Flush();
     }
 
-    /// <summary>Returns the memory of a batch after the machine has read the runs in it.</summary>
+    /// <summary>Returns a received batch's buffer to the pool after the state machine has read the rumor runs that
+    /// point into it.</summary>
     private sealed class BatchEnd(InboundBatch batch) : ILoopInput
     {
         public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects) => batch.Return();

@@ -3,7 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Carries out the effects of the machine. Nothing here waits or runs user code.</summary>
+/// <summary>Carries out the actions that the protocol's state machine requests, such as sending a frame, delivering a
+/// message or starting a handler. It never waits or runs user code.</summary>
 internal sealed class RuntimeEffects(
     NodeRuntime runtime,
     ITransport transport,
@@ -24,7 +25,7 @@ internal sealed class RuntimeEffects(
     private bool _hasHadTransfer;
     private bool _isLossWarningDue;
 
-    /// <summary>Publishes the first views of the machine, which has started.</summary>
+    /// <summary>Publishes the initial views after the state machine has started.</summary>
     public void OnStarted()
     {
         groups.Sync(GroupName.All, runtime.Machine);
@@ -38,8 +39,8 @@ internal sealed class RuntimeEffects(
     /// It allocates nothing: <see cref="EndBatch"/> warns the subscriptions.</summary>
     public void OnInterrupted() => _isLossWarningDue = true;
 
-    /// <summary>Starts the user code that the effects of a batch have left waiting, and warns of an interruption. If
-    /// the warning fails, the next batch repeats it.</summary>
+    /// <summary>Schedules the handlers and call continuations that this batch has queued, and warns subscriptions of an
+    /// interruption. If the warning fails, the next batch repeats it.</summary>
     public void EndBatch()
     {
         calls.EndHeld();
@@ -54,10 +55,10 @@ internal sealed class RuntimeEffects(
     /// <summary>Ends a call that was posted while the node closed.</summary>
     public void Refuse(CallWaiter call) => calls.End(call.Token, s_stopped);
 
-    /// <summary>Ends a call on which the machine has failed.</summary>
+    /// <summary>Ends a call for which the state machine has thrown an exception.</summary>
     public void Fail(CallWaiter call) => calls.End(call.Token, s_failed);
 
-    /// <summary>Ends all that waits for the machine, as the loop has stopped.</summary>
+    /// <summary>Ends all calls, handlers, subscriptions and watchers after the loop has stopped.</summary>
     public void Close()
     {
         calls.EndAll(s_stopped);
@@ -87,7 +88,7 @@ internal sealed class RuntimeEffects(
         List<Member> returned = _dead.Record(change, runtime.Machine.Settings.Id);
         groups.Publish(change, returned, runtime.Machine);
 
-        // Nobody knows the last numbers of a dead member, nor all that one has published while it was cut off.
+        // The loss cannot be counted: nobody knows what a member published just before it failed or during a partition.
         if (returned.Count > 0 || change.Failed.Count > 0)
         {
             subscriptions.WarnOfLoss(change.Group);
@@ -156,7 +157,7 @@ internal sealed class RuntimeEffects(
     {
         groups.GetOrAdd(progress.Rumor.Group).Transfers.Publish(progress);
 
-        // Not at the start: the limit does no harm without large messages.
+        // This is checked at the first transfer, because the limit does no harm without large messages.
         if (!_hasHadTransfer)
         {
             _hasHadTransfer = true;
@@ -181,7 +182,7 @@ internal sealed class RuntimeEffects(
 
     public void Notify(ProtocolNotice notice)
     {
-        // Members that took this node for dead have sent it nothing meanwhile, in any group. A suspect gets all.
+        // Members that declared this node dead sent it nothing meanwhile, in any group. A suspect misses nothing.
         if (notice is { Kind: ProtocolNoticeKind.SelfRefuted, Detail: not ProtocolNotice.Suspected })
         {
             subscriptions.WarnOfLoss(group: default);
@@ -194,8 +195,8 @@ internal sealed class RuntimeEffects(
         notices.Write(notice);
     }
 
-    /// <summary>Reports a failed delivery without throwing, so that the machine delivers the rumors behind
-    /// it.</summary>
+    /// <summary>Reports a failed delivery without throwing, so that the state machine still delivers the following
+    /// rumors.</summary>
     private void OnDeliveryFailed(RumorKind kind, int count, Exception exception)
     {
         runtime.OnInterrupted(exception);

@@ -3,10 +3,11 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts the frames whose sending threw, and logs the exceptions at a limited rate. Thread-safe.</summary>
+/// <summary>Counts the exceptions that occur while frames are sent, and logs them at a limited rate.
+/// Thread-safe.</summary>
 /// <param name="logger">The node's log.</param>
 /// <param name="time">The clock.</param>
-/// <param name="dials">Keeps the exception as the reason why its peer is not reached.</param>
+/// <param name="dials">Records the exception as the reason why the peer is unreachable.</param>
 internal sealed class SendFailures(ILogger logger, TimeProvider time, DialProblems dials)
 {
     private readonly RateLimitedLog _log = new(

@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Runtime;
 
 /// <summary>Divides the time in which a node has to stop among the steps of its shutdown.</summary>
-/// <param name="grace">The time for the whole shutdown; null for the usual limit of each step.</param>
+/// <param name="grace">The timeout of the whole shutdown; null to give each step its default timeout.</param>
 /// <param name="hasChildren">Whether child nodes have to stop, which need most of the time.</param>
 /// <param name="time">The clock.</param>
 /// <param name="hostTimeout">See <see cref="HostTimeout"/>.</param>
@@ -16,18 +16,18 @@ internal sealed class ShutdownBudget(
 
     public TimeProvider Time => time;
 
-    /// <summary>Gets the token that ends each wait which has no usual limit, such as that of an application's host. If it
-    /// can be cancelled, running handlers and ending services have until then.</summary>
+    /// <summary>Gets the token, usually from the application's host, that ends the waits without a default timeout. If
+    /// it can be cancelled, handlers and services may take until then to finish.</summary>
     public CancellationToken HostTimeout => hostTimeout;
 
-    /// <summary>Gets how much longer values and receipts may take while members still advance, as on a slow
-    /// link.</summary>
+    /// <summary>Gets the extra time for shared values and acknowledgements while members still make progress, as on a
+    /// slow link.</summary>
     public TimeSpan Overtime => _grace is null ? TimeSpan.FromMinutes(5) : TimeSpan.Zero;
 
     private TimeSpan? GraceLeft => _grace is { } whole ? TimeSpan.Max(whole - time.GetElapsedTime(_started), TimeSpan.Zero) : null;
 
-    /// <summary>Returns how long a step may take from now on; null if there is no grace for the whole, and the step has
-    /// a limit of its own.</summary>
+    /// <summary>Returns how long a step may take from now on; null if the shutdown has no overall timeout and the step
+    /// applies its own.</summary>
     public TimeSpan? Left(ShutdownStep step)
     {
         TimeSpan? usual = Usual(step);
@@ -48,7 +48,8 @@ internal sealed class ShutdownBudget(
         return takesWholeShare || left < usual ? left : usual;
     }
 
-    /// <summary>Lets the later steps divide what is left, after one that has no fixed share.</summary>
+    /// <summary>Divides the remaining time among the later steps. Call it after a step that has no fixed
+    /// share.</summary>
     public void DivideRest(bool hasChildren)
     {
         _grace = GraceLeft;
@@ -71,12 +72,12 @@ internal sealed class ShutdownBudget(
         _ => TimeSpan.FromSeconds(1),
     };
 
-    /// <summary>Returns the time of a step that sends the last messages: also what earlier steps have not
-    /// used.</summary>
+    /// <summary>Returns the timeout of a step that sends the last messages, including the time that earlier steps left
+    /// unused.</summary>
     private TimeSpan WithUnused(double seconds, double endsAt) =>
         TimeSpan.FromSeconds(Math.Max(seconds, endsAt - time.GetElapsedTime(_started).TotalSeconds));
 
-    /// <summary>Returns the share of the grace by the end of which a step has to be over.</summary>
+    /// <summary>Returns the fraction of the overall timeout by which a step must have ended.</summary>
     private double ShareUntilEndOf(ShutdownStep step) => step switch
     {
         ShutdownStep.Values or ShutdownStep.Receipts => _hasChildren ? 0.1 : 0.3,

@@ -3,7 +3,7 @@ namespace NodeGroups.Runtime;
 /// <summary>The steps of a node's shutdown that have a time limit, in their order.</summary>
 internal enum ShutdownStep
 {
-    /// <summary>The work on this node's keys stops.</summary>
+    /// <summary>The jobs for this node's keys stop.</summary>
     OwnedWork,
 
     /// <summary>Other instances copy the distributed cache.</summary>
@@ -12,7 +12,8 @@ internal enum ShutdownStep
     /// <summary>The node contacts its seed nodes, and another member takes over its shared values.</summary>
     Values,
 
-    /// <summary>Other members confirm the last messages that this node has published, or sent in channels.</summary>
+    /// <summary>Other members acknowledge the last messages that this node has published, or sent in
+    /// channels.</summary>
     Receipts,
 
     /// <summary>Handlers finish. Calls are still accepted from nodes that do not know yet that this one

@@ -1,10 +1,10 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps the large requests and replies that wait for any peer within their share of a small heap.
-/// Thread-safe.</summary>
-/// <remarks>At the start of a burst, nothing tells a peer that reads from one that has frozen. So any peer may use the
-/// whole share, and beyond it the oldest frames are pushed out. Those belong to the peers that do not read. Each peer
-/// keeps an equal part of the least share, so that another one's burst does not fail its few calls.</remarks>
+/// <summary>Limits the memory of large requests and replies that wait for full send queues, in a process with a small
+/// heap. Thread-safe.</summary>
+/// <remarks>At the start of a burst, a healthy peer cannot be told from a frozen peer. So any peer may use the whole
+/// budget, and beyond it the oldest frames are evicted, because they belong to peers that do not read. Each peer keeps
+/// an equal part of the minimum budget, so that a burst to another peer does not fail its few calls.</remarks>
 internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
 {
     private readonly Lock _lock = new();
@@ -92,7 +92,7 @@ internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
         }
     }
 
-    /// <returns>False if the frame was pushed out, which disposes its source.</returns>
+    /// <returns>False if the frame was evicted. The eviction disposes its token source.</returns>
     private bool TryRelease(LinkedListNode<Frame> frame)
     {
         lock (_lock)
