@@ -28,8 +28,8 @@ internal static class Background
     public static void StartOnce(this LoopGuard guard, string what, Func<Task> work) =>
         _ = guard.ObserveAsync(what, Run(work));
 
-    /// <summary>Cancels a source that may be disposed already. Its callbacks run on the thread pool, so that those of
-    /// the application neither block nor end the caller.</summary>
+    /// <summary>Cancels a token source that may already be disposed. Its callbacks run on the thread pool, so that
+    /// application code cannot block the caller or throw into it.</summary>
     public static void Cancel(CancellationTokenSource source)
     {
         try
@@ -38,7 +38,7 @@ internal static class Background
         }
         catch (ObjectDisposedException)
         {
-            // What it could cancel has ended.
+            // The work has already ended.
         }
     }
 

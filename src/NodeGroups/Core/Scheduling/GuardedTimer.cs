@@ -1,8 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>A timer whose callback may throw, which would otherwise end the process. Thread-safe.</summary>
-/// <remarks>A timer without a period fires again after a pause: its callback usually sets the next time, and may not
-/// have come so far. The package for SignalR compiles this file, too.</remarks>
+/// <summary>A timer that catches and logs the exceptions of its callback, which would otherwise end the process.
+/// Thread-safe.</summary>
+/// <remarks>After an exception, a one-shot timer fires again after a pause, because its callback may have failed before
+/// it set the next due time. The SignalR package also compiles this file.</remarks>
 internal sealed class GuardedTimer : ITimer
 {
     private readonly LoopGuard _guard;

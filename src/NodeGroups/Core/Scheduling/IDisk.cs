@@ -1,11 +1,12 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The files of a machine, as far as a data folder needs them. Thread-safe.</summary>
-/// <remarks>Paths are absolute. Members may block, and throw what the system's file operations throw. Nothing renames a
-/// file: not every system can flush a folder, so a power failure could take the new name back.</remarks>
+/// <summary>The file operations that a node's data folder needs, as an interface that test clusters can simulate.
+/// Thread-safe.</summary>
+/// <remarks>Paths are absolute. Methods may block, and throw the usual file exceptions. There is no rename: not every
+/// system can flush a folder, so a power failure could undo it.</remarks>
 internal interface IDisk
 {
-    /// <summary>Creates a folder for its owner only, unless it exists.</summary>
+    /// <summary>Creates a folder that only its owner can access, unless it exists.</summary>
     void CreateFolder(string path);
 
     /// <summary>Returns the names of a folder's files, in any order.</summary>
@@ -21,12 +22,13 @@ internal interface IDisk
     void Delete(string path);
 }
 
-/// <summary>An open file. A change that has completed survives a power failure. Not thread-safe.</summary>
+/// <summary>An open file of an <see cref="IDisk"/>. A completed change survives a power failure. Not
+/// thread-safe.</summary>
 internal interface IDiskFile : IDisposable
 {
     long Length { get; }
 
-    /// <summary>Returns the size of the file that has this one's path now; null if there is none.</summary>
+    /// <summary>Returns the size of the file that is currently at this file's path; null if there is none.</summary>
     long? FindLengthAtPath();
 
     /// <returns>The number of bytes read; 0 at the end.</returns>

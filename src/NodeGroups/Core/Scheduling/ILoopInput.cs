@@ -2,9 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>An input of the node's machine that exists already, so that it needs no command.</summary>
+/// <summary>An object, such as a pending call, that can be posted to the node's loop directly. This saves allocating a
+/// command for it.</summary>
 internal interface ILoopInput
 {
-    /// <summary>Passes the input to the machine. For the loop alone.</summary>
+    /// <summary>Passes the input to the state machine. Only the node's loop may call it.</summary>
     void Enter(NodeMachine machine, MonotonicTime now, IEffects effects);
 }

@@ -2,13 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The loop of a node, as its calls, handlers and subscriptions use it. Thread-safe.</summary>
+/// <summary>The part of a node's event loop that calls, handlers and subscriptions use: its clock, and methods that
+/// post inputs. Thread-safe.</summary>
 internal interface INodeLoop
 {
-    /// <summary>The node's time.</summary>
     MonotonicTime Now { get; }
 
-    /// <summary>When the present batch of inputs started. For code that the loop runs.</summary>
+    /// <summary>When the current batch of inputs started. Only code on the node's loop may use it.</summary>
     MonotonicTime BatchStarted { get; }
 
     Platform Platform { get; }
@@ -21,7 +21,7 @@ internal interface INodeLoop
     /// <summary>The tag that tells this node's metrics from those of others in the process.</summary>
     KeyValuePair<string, object?> MetricTag { get; }
 
-    /// <summary>The largest payload that fits a frame beside its header and names.</summary>
+    /// <summary>The largest payload that fits into a frame together with its header and names.</summary>
     int PayloadLimit { get; }
 
     /// <summary>Returns whether a member answers this node late.</summary>
@@ -38,7 +38,7 @@ internal interface INodeLoop
 
     void Post(ILoopInput input, ReadTime time);
 
-    /// <summary>Posts an input, waiting for room when too many wait.</summary>
+    /// <summary>Posts an input, and waits first if the mailbox is full.</summary>
     ValueTask PostAsync(ILoopInput input, ReadTime time, CancellationToken cancellationToken);
 
     /// <summary>Processes what was posted with <see cref="ReadTime.AtFlush"/>.</summary>

@@ -1,11 +1,12 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The files that all nodes of a cluster reach, as far as a seeds folder needs them. Thread-safe.</summary>
-/// <remarks>Paths are absolute. Members may block, and throw what the system's file operations throw.</remarks>
+/// <summary>The file operations on a folder that all nodes share, for the seeds folder and the distributed cache's
+/// saved entries. Test clusters simulate them. Thread-safe.</summary>
+/// <remarks>Paths are absolute. Methods may block, and throw the usual file exceptions.</remarks>
 internal interface ISharedDisk
 {
     /// <summary>Writes a file whose content does not matter, and creates its folder.</summary>
-    /// <returns>The time that the file system has given it.</returns>
+    /// <returns>The file's last write time, according to the file system.</returns>
     DateTimeOffset Touch(string path);
 
     /// <summary>Lists the files of a folder whose names have an ending, with the time of their last write.</summary>
@@ -13,7 +14,7 @@ internal interface ISharedDisk
 
     void Delete(string path);
 
-    /// <summary>Runs work that uses the other members, so that a share which blocks holds up no thread of the pool.</summary>
+    /// <summary>Runs work that uses the other methods, so that a hanging network share blocks no pool thread.</summary>
     Task<T> RunAsync<T>(Func<T> work);
 
     /// <summary>Locks a file until the result is disposed or the process ends. A missing file and its folder are created for
@@ -27,9 +28,9 @@ internal interface ISharedDisk
     /// <summary>Writes bytes that survive a power failure. At the offset 0, the file is created anew for its owner only.</summary>
     void Write(string path, byte[] bytes, long offset);
 
-    /// <summary>Renames a file in one step, and sets the time of its last write before that.</summary>
+    /// <summary>Sets a file's last write time, and then renames the file atomically.</summary>
     void Move(string from, string to, DateTimeOffset written);
 
-    /// <summary>Lets the changes of a folder's names survive a power failure, where the system can do that.</summary>
+    /// <summary>Makes a folder's entries survive a power failure, where the system supports that.</summary>
     void Flush(string folder);
 }

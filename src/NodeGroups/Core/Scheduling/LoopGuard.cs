@@ -1,12 +1,10 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps loops and timers running whatever they throw, and knows which of them cannot continue.
-/// Thread-safe.</summary>
-/// <remarks>
-/// Nobody awaits such code, so an exception would end a loop in silence, and on a timer end the process. The usual
-/// cause is a moment without memory, in which logging fails, too. So nothing here throws.
-/// The packages for SignalR and the caches compile this file, too, so it names no other type of the library.
-/// </remarks>
+/// <summary>Supervises background loops and timers: it logs their exceptions, restarts them with backoff, and reports
+/// loops that keep failing. Thread-safe.</summary>
+/// <remarks>Nobody awaits background code, so an exception would silently end a loop, or end the process if a timer
+/// throws it. The usual cause is a brief lack of memory, during which logging fails too, so this class never throws.
+/// The SignalR and cache packages also compile this file, so it uses no other type of the library.</remarks>
 /// <param name="time">The clock.</param>
 /// <param name="log">Logs what has failed, and its exception. It may throw.</param>
 /// <param name="suppressed">Counts a failure that is not logged. It may throw.</param>
@@ -18,13 +16,13 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
     /// <summary>A loop that has run for so long after its pause has recovered.</summary>
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(2);
 
-    /// <summary>A loop that has failed for so long cannot continue. Instances can lack memory together for a moment,
-    /// and must not all be restarted for that.</summary>
+    /// <summary>A loop that has failed for this long counts as stuck. Instances can briefly lack memory at the same
+    /// time, and must not all be restarted for that.</summary>
     private static readonly TimeSpan s_stuckAfter = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
 
-    /// <summary>The latest failures in a row, by the name of what has failed.</summary>
+    /// <summary>The current streak of failures for each kind of work.</summary>
     private readonly Dictionary<string, Streak> _streaks = [];
     private volatile string? _lost;
     private volatile bool _isStopping;
@@ -37,10 +35,11 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
     public void OnStopped() => _hasStopped = true;
 
     /// <summary>Runs a loop until it returns, and starts it again after each exception. The task never fails.</summary>
-    /// <param name="what">Its work, such as "receiving frames". Loops of one kind have the same constant.</param>
+    /// <param name="what">Describes the work, such as "receiving frames". Loops of one kind pass the same
+    /// constant.</param>
     /// <param name="loop">The loop. It starts on this thread, and must be able to start again after any step.</param>
     /// <param name="stop">Once this is cancelled, any exception is the ordinary end of the loop.</param>
-    /// <param name="ownLog">Logs an exception and the pause after it, in place of the usual line.</param>
+    /// <param name="ownLog">Logs an exception and the following pause, instead of the default log entry.</param>
     public async Task RunAsync(
         string what, Func<Task> loop, CancellationToken stop, Action<Exception, TimeSpan>? ownLog = null)
     {
@@ -88,7 +87,7 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
         }
     }
 
-    /// <summary>Logs an exception that costs one item of work, while the others continue.</summary>
+    /// <summary>Logs an exception that affects only one work item.</summary>
     public void Report(string what, Exception exception)
     {
         if (!IsOrdinaryEnd(exception))
@@ -156,15 +155,15 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
         }
         catch (Exception)
         {
-            // The line is lost. If the failure lasts, a later one reports it.
+            // The log entry is lost. If the problem persists, a later failure is logged.
         }
 
         return pause;
     }
 
-    /// <summary>Adds a failure to its streak. The pause is as long as the streak, so it doubles with each attempt of
-    /// one loop, and no faster if many of a kind fail together.</summary>
-    /// <returns>Whether to log it: one line for each pause.</returns>
+    /// <summary>Adds a failure to its streak. The pause equals the streak's duration, within 0.1 to 5 seconds. So it
+    /// doubles with each attempt, and grows no faster if many loops of one kind fail together.</summary>
+    /// <returns>Whether to log the failure, which happens once per pause.</returns>
     private bool Extend(string what, bool isLoop, out TimeSpan pause)
     {
         pause = s_shortestPause;

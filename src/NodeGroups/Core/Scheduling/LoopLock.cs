@@ -1,12 +1,11 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>A lock that the node's loop takes to hand something to its readers.</summary>
-/// <remarks>
-/// A thread that posts to an idle loop becomes the loop. So no thread may post while it holds such a lock: the loop
-/// would wait for another one, whose holder may wait for this. <see cref="Mailbox{T}"/> checks it. Decide under the
-/// lock, post after it. It is a structure so that the compiler refuses <c>lock</c>, which would take another lock than
-/// <see cref="EnterScope"/>.
-/// </remarks>
+/// <summary>A lock for state that the node's loop shares with other threads. A thread must not post to the loop while
+/// it holds such a lock.</summary>
+/// <remarks>A thread that posts to an idle loop runs the loop itself. If the thread held one of these locks, the loop
+/// could deadlock on a second lock whose holder waits for the first. So decide under the lock, and post after releasing
+/// it. <see cref="Mailbox{T}"/> checks this rule. The type is a struct so that the compiler rejects the <c>lock</c>
+/// statement, which would take a different lock than <see cref="EnterScope"/>.</remarks>
 internal readonly struct LoopLock
 {
     [ThreadStatic]
@@ -22,7 +21,8 @@ internal readonly struct LoopLock
     /// <summary>The stack trace of a post under such a lock, for tests; null if there was none.</summary>
     public static string? Violation { get; set; }
 
-    /// <summary>Returns when a posted item is read: as requested, unless the poster holds such a lock.</summary>
+    /// <summary>Returns the requested time, unless this thread holds such a lock. In that case, it records the
+    /// violation and prevents this thread from running the loop.</summary>
     public static ReadTime Allow(ReadTime requested)
     {
         if (!IsHeldHere)

@@ -1,18 +1,19 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Brings items of many threads to one reader at a time.</summary>
+/// <summary>The input queue of a node's loop. Many threads post items, and one thread at a time processes them in
+/// batches.</summary>
 /// <remarks>
-/// It has no thread of its own: the poster that finds the reader idle becomes the reader, for at most
-/// <see cref="Budget"/> items; then the thread pool continues. So a lone caller pays no hand-over, and no poster is
-/// kept for long. Posters that know of many others leave the reading to the thread pool: then items gather, and one
-/// batch is paid for many. A poster must hold no <see cref="LoopLock"/>. If one does, this is recorded, which fails the
-/// tests, and the thread pool does the reading, so that the node continues.
+/// A dedicated reader thread would cost a thread switch for each call. Instead, a poster that finds the mailbox idle
+/// becomes the reader (as in flat combining). After <see cref="Budget"/> items the thread pool takes over, so that no
+/// poster is delayed for long. A poster that expects many more items leaves the reading to the pool, so that they share
+/// one batch.
+/// <para>A poster must hold no <see cref="LoopLock"/>. A violation is recorded, which fails the tests, and the pool
+/// does the reading.</para>
 /// </remarks>
-/// <typeparam name="T">The items.</typeparam>
 /// <param name="limit">How many items may wait.</param>
-/// <param name="read">Reads a part of an array: its first index and length.</param>
-/// <param name="failed">Gets what <paramref name="read"/> or <paramref name="schedule"/> has thrown, and must not
-/// throw. The reading continues behind the part that has failed.</param>
+/// <param name="read">Processes a batch, given as an array, a start index and a count.</param>
+/// <param name="failed">Receives the exceptions of <paramref name="read"/> and <paramref name="schedule"/>, and must
+/// not throw. Reading continues after the failed batch.</param>
 /// <param name="schedule">Runs the reader later; null for the thread pool.</param>
 internal sealed class Mailbox<T>(
     int limit, Action<T[], int, int> read, Action<Exception> failed, Action<IThreadPoolWorkItem>? schedule = null)
@@ -46,15 +47,15 @@ internal sealed class Mailbox<T>(
     /// <summary>Posts unless the limit is reached.</summary>
     public bool TryPost(in T item, ReadTime time = ReadTime.Now) => Post(item, limit, time);
 
-    /// <summary>Posts whatever the limit: for items whose number is bounded elsewhere and that must not be
-    /// lost.</summary>
+    /// <summary>Posts regardless of the limit. Use it for items that must not be lost and are bounded
+    /// elsewhere.</summary>
     public void Post(in T item, ReadTime time = ReadTime.Now) => Post(item, int.MaxValue, time);
 
-    /// <summary>Posts, waiting for room when the limit is reached.</summary>
+    /// <summary>Posts an item, and waits first if the mailbox is full.</summary>
     public ValueTask PostAsync(in T item, CancellationToken cancellationToken, ReadTime time = ReadTime.Now) =>
         TryPost(item, time) ? ValueTask.CompletedTask : PostSlowlyAsync(item, cancellationToken);
 
-    /// <summary>Posts items for <see cref="ReadTime.AtFlush"/>, waiting for room when the limit is reached.</summary>
+    /// <summary>Posts items for <see cref="ReadTime.AtFlush"/>, and waits if the mailbox is full.</summary>
     public ValueTask PostAllAsync(List<T> items, CancellationToken cancellationToken)
     {
         lock (_lock)
@@ -71,8 +72,8 @@ internal sealed class Mailbox<T>(
         return PostAllSlowlyAsync(items, cancellationToken);
     }
 
-    /// <summary>Posts an item and blocks until it is done. Unless another thread is reading, this one does, so that it
-    /// never waits for a free thread of the pool.</summary>
+    /// <summary>Posts an item and blocks until it is processed. Unless another thread is reading, the calling thread
+    /// reads, so that it never waits for a free pool thread.</summary>
     /// <param name="item">The item.</param>
     /// <param name="done">Is completed by the reader of the item.</param>
     public void PostAndWait(in T item, Task done)
@@ -101,8 +102,8 @@ internal sealed class Mailbox<T>(
         }
     }
 
-    /// <summary>Makes this thread the reader, for work that is no item, if there is no reader and nothing waits.
-    /// <see cref="Exit"/> must follow.</summary>
+    /// <summary>Makes this thread the reader if the mailbox is idle and empty, so that it can work without posting an
+    /// item. After success, call <see cref="Exit"/>.</summary>
     public bool TryEnter()
     {
         bool mayRead = LoopLock.Allow(ReadTime.Now) == ReadTime.Now;
@@ -114,7 +115,7 @@ internal sealed class Mailbox<T>(
         }
     }
 
-    /// <summary>Reads what was posted since <see cref="TryEnter"/>, and ends to be the reader.</summary>
+    /// <summary>Reads what was posted since <see cref="TryEnter"/>, and releases the reader role.</summary>
     public void Exit() => Run();
 
     /// <summary>Reads what was posted for <see cref="ReadTime.AtFlush"/>.</summary>
@@ -201,7 +202,7 @@ internal sealed class Mailbox<T>(
     {
         if (time == ReadTime.Soon)
         {
-            // This thread must not read, so after a failure the next poster does.
+            // This thread must not read. If scheduling fails, the next poster reads.
             TrySchedule(otherwise: Reader.Idle);
         }
         else
@@ -210,7 +211,7 @@ internal sealed class Mailbox<T>(
         }
     }
 
-    /// <returns>Whether another thread will read. If not, the reader has the given state.</returns>
+    /// <returns>Whether another thread will read. If not, the state is set to <paramref name="otherwise"/>.</returns>
     private bool TrySchedule(Reader otherwise)
     {
         try
@@ -261,7 +262,7 @@ internal sealed class Mailbox<T>(
             }
             catch (Exception exception)
             {
-                // This thread is still the reader, and no other would become it.
+                // This thread must continue, because no other thread can become the reader.
                 failed(exception);
             }
         }
@@ -296,8 +297,8 @@ internal sealed class Mailbox<T>(
         }
     }
 
-    /// <summary>Lets the thread pool continue, unless a thread is blocked until an item is done: it may be the pool's
-    /// last.</summary>
+    /// <summary>Hands the reading to the thread pool, unless a thread is blocked in <see cref="PostAndWait"/>. The
+    /// blocked thread may be the pool's last.</summary>
     private bool TryYield()
     {
         lock (_lock)
@@ -312,8 +313,8 @@ internal sealed class Mailbox<T>(
         }
     }
 
-    /// <summary>Returns whether the batch has items, after replacing a finished one. If there are none, the reader
-    /// becomes idle.</summary>
+    /// <summary>Returns whether items remain, and starts the next batch if the current batch is finished. If none
+    /// remain, the reader becomes idle.</summary>
     private bool HasBatch()
     {
         if (_batchStart < _batchCount)

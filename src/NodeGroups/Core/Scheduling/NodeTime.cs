@@ -3,13 +3,12 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The clock of a node: the application's, made safe.</summary>
-/// <remarks>
-/// If the application's clock throws or goes back, time stands still until it is ahead again, and the platform's
-/// timers replace those that it refuses. Timers run outside the execution context in which they are created, so that a
-/// node started inside an activity does not trace them as part of it. They round up to whole milliseconds, as the
-/// system cuts off the rest. Their callbacks may throw; see <see cref="GuardedTimer"/>.
-/// </remarks>
+/// <summary>The clock of a node. It wraps the application's <see cref="TimeProvider"/>, so that a faulty clock or timer
+/// cannot break the node.</summary>
+/// <remarks>If the application's clock throws or goes backwards, time stands still until that clock is ahead again. If
+/// it cannot create a timer, a platform timer is used. Timers do not capture the execution context, so they are not
+/// traced as part of the activity that started the node. Timer intervals are rounded up to whole milliseconds, because
+/// the system truncates them. Callbacks may throw; see <see cref="GuardedTimer"/>.</remarks>
 internal sealed class NodeTime : TimeProvider, IHasPendingCounts
 {
     private readonly TimeProvider _application;
@@ -35,10 +34,11 @@ internal sealed class NodeTime : TimeProvider, IHasPendingCounts
 
     public Platform Platform { get; }
 
-    /// <summary>The guard of the node's loops and timers. It is here because all of them have the clock.</summary>
+    /// <summary>The guard of the node's loops and timers. It is here because they all have access to the
+    /// clock.</summary>
     public LoopGuard Loops { get; }
 
-    /// <summary>The logs that wait for a timer of this clock to report suppressed lines.</summary>
+    /// <summary>The rate-limited logs that have yet to report how many entries they suppressed.</summary>
     public PendingCounts PendingCounts { get; } = new();
 
     /// <summary>Reports failures of the clock and of loops; null for no report.</summary>
@@ -47,15 +47,15 @@ internal sealed class NodeTime : TimeProvider, IHasPendingCounts
     /// <summary>Whether this is the platform's clock itself.</summary>
     public bool IsPlatformClock { get; }
 
-    /// <summary>Whether the timestamps are those of the platform's clock, also behind a wrapper of the application. Any
-    /// other clock may stand still until a test advances it.</summary>
+    /// <summary>Whether the timestamps come from the platform's clock, directly or through a wrapper. Any other clock
+    /// may stand still until a test advances it.</summary>
     public bool FollowsPlatformClock { get; }
 
     public override TimeZoneInfo LocalTimeZone => _application.LocalTimeZone;
 
     public override long TimestampFrequency { get; }
 
-    /// <summary>Wraps a clock once.</summary>
+    /// <summary>Wraps a clock, unless it is already wrapped.</summary>
     /// <param name="time">The clock.</param>
     /// <param name="platform">The platform; null for that of the process.</param>
     public static NodeTime Of(TimeProvider time, Platform? platform = null) =>
@@ -66,12 +66,12 @@ internal sealed class NodeTime : TimeProvider, IHasPendingCounts
     public static NodeTime CreateForNode(TimeProvider time, Platform platform) =>
         time is NodeTime parent ? new NodeTime(parent._application, parent.Platform) : new NodeTime(time, platform);
 
-    /// <summary>Gets a timestamp as a time that is the same for all nodes of the platform; null if the clock has
-    /// timestamps of its own.</summary>
+    /// <summary>Converts a timestamp to a time that all nodes of the platform share; null if the clock does not follow
+    /// the platform's clock.</summary>
     public TimeSpan? ToShared(long timestamp) =>
         FollowsPlatformClock ? GetElapsedTime(Platform.ClockOrigin, timestamp) : null;
 
-    /// <summary>Logs the pending counts of suppressed lines, and stops logging failures of the clock.</summary>
+    /// <summary>Logs the pending counts of suppressed entries, and stops logging failures of the clock.</summary>
     public void OnStopped()
     {
         _hasStopped = true;
@@ -160,7 +160,7 @@ internal sealed class NodeTime : TimeProvider, IHasPendingCounts
             return;
         }
 
-        // The limit uses the platform's clock, because this one stands still.
+        // The rate limit uses the platform's clock, because the failing clock stands still.
         RateLimitedLog limit = _clockFailures
             ?? CreateLimit(ref _clockFailures, Platform.Clock, "failures of the TimeProvider", TimeSpan.FromMinutes(1));
         if (limit.TryAcquire())

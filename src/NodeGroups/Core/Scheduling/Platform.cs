@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>What a node takes from its process: the clock, chance, threads, files and figures. Thread-safe.</summary>
+/// <summary>Abstracts what a node needs from its process: the clock, randomness, threads, files and memory statistics.
+/// Thread-safe.</summary>
 /// <remarks>In production all nodes share <see cref="ProcessPlatform"/>. Each host of a test cluster has its own, so
 /// that the same code runs in both.</remarks>
 internal abstract class Platform
@@ -18,14 +19,15 @@ internal abstract class Platform
     /// <summary>Gets the timestamp from which all nodes of the platform count, so that they probe together.</summary>
     public long ClockOrigin { get; }
 
-    /// <summary>Gets what adds threads to the pool while handlers block it; null for nothing.</summary>
+    /// <summary>Gets the monitor that adds pool threads while handlers block; null if there is none.</summary>
     public abstract PoolWatch? PoolWatch { get; }
 
-    /// <summary>Gets whether queues have a <see cref="WorkWatch"/>, without which their commands do not
-    /// gather.</summary>
+    /// <summary>Gets whether work queues have a <see cref="WorkWatch"/>. Without it, they do not batch their
+    /// commands.</summary>
     public abstract bool WatchesWorkers { get; }
 
-    /// <summary>Gets whether the process runs in time. Its nodes share the judgement, as they share the pool.</summary>
+    /// <summary>Gets the monitor of the process's lag. All nodes share it, because they share the thread
+    /// pool.</summary>
     public Promptness Promptness { get; }
 
     /// <summary>Gets whether it is known that no work waits in the pool's queue.</summary>
@@ -40,7 +42,7 @@ internal abstract class Platform
     /// <summary>Gets the disk of the data folder.</summary>
     public abstract IDisk Disk { get; }
 
-    /// <summary>Gets the disk of the seeds folder.</summary>
+    /// <summary>Gets the disk of the folders that nodes share.</summary>
     public abstract ISharedDisk SharedDisk { get; }
 
     /// <summary>Starts code that may block for long, outside the caller's execution context.</summary>
@@ -48,11 +50,11 @@ internal abstract class Platform
     public abstract void StartThread(string name, Action code);
 
     /// <summary>Puts work at the end of the pool's ordinary queue, outside the caller's execution context.</summary>
-    /// <remarks>Timers overtake that queue, so a starved pool shows in this work and not in them.</remarks>
+    /// <remarks>Timers bypass that queue, so starvation of the pool delays this work but not timers.</remarks>
     public virtual void QueueWork(IThreadPoolWorkItem work) =>
         ThreadPool.UnsafeQueueUserWorkItem(work, preferLocal: false);
 
-    /// <summary>Runs work when the process exits in order, unless the result is disposed before.</summary>
+    /// <summary>Runs work when the process exits normally, unless the result is disposed first.</summary>
     public virtual IDisposable? AtExit(Func<Task> work) => null;
 
     /// <summary>Draws a number for ids and generators. It need not be secret.</summary>

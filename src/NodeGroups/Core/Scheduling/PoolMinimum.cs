@@ -1,9 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Raises the number of threads that the pool creates without delay, for a while. A number that the
-/// application sets meanwhile stays. For one thread.</summary>
-/// <param name="read">Reads the number.</param>
-/// <param name="write">Sets the number; the pool may refuse.</param>
+/// <summary>Temporarily raises the thread pool's minimum number of threads. If the application sets its own minimum
+/// meanwhile, that value is kept. Not thread-safe.</summary>
+/// <param name="read">Reads the minimum.</param>
+/// <param name="write">Sets the minimum; the pool may refuse.</param>
 internal sealed class PoolMinimum(Func<int> read, Action<int> write)
 {
     public const int Limit = 1024;
@@ -13,7 +13,7 @@ internal sealed class PoolMinimum(Func<int> read, Action<int> write)
 
     public bool IsRaised => _raised != 0;
 
-    /// <summary>Raises the number above the usual one, unless it is as high already.</summary>
+    /// <summary>Raises the minimum to the application's value plus <paramref name="more"/>. Never lowers it.</summary>
     public void Raise(int more)
     {
         int now = read();
@@ -30,7 +30,7 @@ internal sealed class PoolMinimum(Func<int> read, Action<int> write)
         }
     }
 
-    /// <summary>Lowers the number to the usual one and some more.</summary>
+    /// <summary>Lowers the minimum to the application's value plus <paramref name="more"/>.</summary>
     public void Lower(int more)
     {
         int now = read();

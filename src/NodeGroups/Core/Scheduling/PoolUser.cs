@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Runs handlers on the thread pool, watched by <see cref="PoolWatch"/>.</summary>
+/// <summary>A component that runs user code on the thread pool, and reports to <see cref="PoolWatch"/> whether that
+/// code blocks threads.</summary>
 internal abstract class PoolUser
 {
     private bool _isWatched;
@@ -11,10 +12,11 @@ internal abstract class PoolUser
     /// <summary>Gets a value indicating whether a handler holds a thread: it has neither ended nor started to wait.</summary>
     public abstract bool HoldsThreads { get; }
 
-    /// <summary>Gets a value indicating whether the watch must keep this user.</summary>
+    /// <summary>Gets whether <see cref="PoolWatch"/> must keep watching this component.</summary>
     public virtual bool IsBusy => Running > 0;
 
-    /// <summary>Gets the flag that only <see cref="PoolWatch"/> uses. It stands here so that a handler needs no look-up.</summary>
+    /// <summary>Gets a flag that only <see cref="PoolWatch"/> uses. Storing it here saves a look-up for each
+    /// handler.</summary>
     internal ref bool IsWatched => ref _isWatched;
 
     /// <summary>Returns the number of threads that handlers have held since the last call, and logs the handler that

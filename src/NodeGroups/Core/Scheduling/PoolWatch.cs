@@ -1,21 +1,21 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps the thread pool responsive while handlers block its threads, as they must not stop probes: loops,
-/// sockets and timers of all nodes of this process run on it, too. Thread-safe.</summary>
+/// <summary>Prevents thread pool starvation by adding threads while handlers block. The loops, sockets and timers of
+/// all nodes run on the pool, so starvation would stop their probes. Thread-safe.</summary>
 /// <remarks>
-/// While handlers run, a separate thread checks now and then whether items wait for the pool, and adds an empty one.
-/// If that waits, too, the pool's minimum is raised by a thread for each running handler: by itself the pool creates
-/// one or two a second, and hardly any while the processors are busy. A higher minimum slows down quick calls, so after
-/// a few good seconds it stays only for handlers that still block.
-/// <para>Where many processes share a processor, items wait in each, and more threads would only make it worse. So
-/// unless a handler holds a thread, the empty item has to wait long.</para>
-/// <para>The thread ends when no handler has run for a while. If the system refuses it, it is tried again each
-/// second.</para>
+/// By itself, the pool adds only one or two threads a second, and hardly any while the processors are busy. So while
+/// handlers run, a dedicated thread checks whether work waits in the pool, and if so queues an empty item. If that item
+/// is delayed, the pool's minimum is raised by one thread for each running handler. A higher minimum slows down fast
+/// calls, so after 5 seconds without delays it is kept only for handlers that still block.
+/// <para>Work also waits when many processes share a processor, and more threads would make that worse. So the delay
+/// must reach 500 ms, or 40 ms if a handler holds a thread.</para>
+/// <para>The dedicated thread ends when no handler has run for a while. If it cannot be created, creation is retried
+/// each second.</para>
 /// </remarks>
 internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idleMilliseconds) : IThreadPoolWorkItem
 {
-    /// <summary>A switch of <see cref="AppContext"/>, true by default. If it is false, <see cref="Shared"/> is null and
-    /// queues have no <see cref="WorkWatch"/>: nothing here uses real time.</summary>
+    /// <summary>An <see cref="AppContext"/> switch, true by default. If it is false, <see cref="Shared"/> is null and
+    /// queues have no <see cref="WorkWatch"/>, so that neither depends on real time.</summary>
     public const string SwitchName = "NodeGroups.RaiseThreadPoolMinimum";
 
     private const int CheckMilliseconds = 20;
@@ -63,7 +63,7 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
             }
             else if (_busy.Count == 1)
             {
-                // The thread waits for this; otherwise it is between two checks.
+                // The thread is waiting for its first user. With more users, it wakes for the next check anyway.
                 _pause = CheckMilliseconds;
                 Monitor.Pulse(_gate);
             }
@@ -82,8 +82,9 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
 
     void IThreadPoolWorkItem.Execute() => _hasRun = true;
 
-    /// <summary>A handler can start between the first look and the clearing of the flag, and then skips <see cref="Add"/>. So
-    /// look again, and take the flag back. If <see cref="Add"/> has taken it first, that adds the user anew.</summary>
+    /// <summary>Returns whether to remove an idle user. A handler that starts just before the flag is cleared skips
+    /// <see cref="Add"/>, so this method checks again and restores the flag. If <see cref="Add"/> has set the flag
+    /// first, it adds the user again.</summary>
     private static bool TryEndWatch(PoolUser user)
     {
         if (user.IsBusy)
@@ -164,7 +165,7 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
         }
     }
 
-    /// <summary>Waits until the next check while handlers run; otherwise for a handler, or until the minimum can be
+    /// <summary>Waits for the next check or, if no handler runs, until a handler starts or the minimum can be
     /// lowered.</summary>
     /// <returns>Whether handlers ran; null if the thread should end.</returns>
     private bool? Wait()
@@ -214,7 +215,8 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
             return;
         }
 
-        // A thread more each time, as others block, too. If that does not help at once, the processors are busy.
+        // Add an extra thread each time, because other code may block too. If that does not help at once, the
+        // processors are busy.
         _queued = _changed = Environment.TickCount64;
         _minimum.Raise(CopyBusy().Sum(static user => user.Running) + _more++);
     }

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The real files of this machine.</summary>
+/// <summary>Implements <see cref="IDisk"/> on the real file system.</summary>
 internal sealed class ProcessDisk : IDisk
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -90,7 +90,7 @@ internal sealed class ProcessDisk : IDisk
             Share = share,
             BufferSize = 0,
 
-            // Not a flush after each write: on Linux, .NET 10 returns normally when that fails.
+            // Write-through is used because on Linux, .NET 10 does not report a failed flush.
             Options = FileOptions.WriteThrough,
         };
         if (!OperatingSystem.IsWindows())
@@ -126,7 +126,7 @@ internal sealed class ProcessDisk : IDisk
             await RandomAccess.WriteAsync(_handle, bytes, offset).ConfigureAwait(false);
             if (OperatingSystem.IsMacOS())
             {
-                // There, writing through ends in the drive's cache.
+                // On macOS, write-through reaches only the drive's cache.
                 RandomAccess.FlushToDisk(_handle);
             }
         }

@@ -1,9 +1,10 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Runs work when the process exits in order. Thread-safe.</summary>
+/// <summary>Registers work to run when the process exits normally. Disposing cancels the registration.
+/// Thread-safe.</summary>
 internal sealed class ProcessExit : IDisposable
 {
-    /// <summary>The exit waits no longer, whatever the work does.</summary>
+    /// <summary>The longest time for which the work may delay the exit.</summary>
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(10);
 
     private static readonly Lock s_lock = new();
@@ -36,7 +37,7 @@ internal sealed class ProcessExit : IDisposable
         }
     }
 
-    /// <summary>Runs all at once, because a process of tests can have many.</summary>
+    /// <summary>Runs all registered work concurrently, because a test process can have many registrations.</summary>
     private static void RunAll(object? sender, EventArgs arguments)
     {
         ProcessExit[] registered;

@@ -1,4 +1,4 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>What a node's status shows of its process.</summary>
+/// <summary>The process id and heap size that a node reports in its status.</summary>
 internal readonly record struct ProcessFigures(int ProcessId, long HeapUsedBytes, long HeapTotalBytes);

@@ -3,7 +3,8 @@ using System.Security.Cryptography;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The platform of production: the system's clock, real chance and this process.</summary>
+/// <summary>The <see cref="Platform"/> used in production: the system clock, real randomness, and this process's
+/// threads and files.</summary>
 internal sealed class ProcessPlatform : Platform
 {
     private ProcessPlatform()

@@ -2,14 +2,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Real files, which processes of other users and machines may use, too.</summary>
+/// <summary>Implements <see cref="ISharedDisk"/> with real files, which other users and machines may also
+/// access.</summary>
 internal sealed class ProcessSharedDisk : ISharedDisk
 {
     public DateTimeOffset Touch(string path)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
 
-        // The file is changed in place, as a listing can miss one that is being replaced. So it must be no link.
+        // The file is written in place, because a listing can miss a file that is being replaced. So it must not be a
+        // link.
         if (new FileInfo(path).LinkTarget is not null)
         {
             File.Delete(path);

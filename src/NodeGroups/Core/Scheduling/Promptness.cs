@@ -2,20 +2,20 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Judges whether this process runs its timers and its queued work in time. Thread-safe.</summary>
-/// <remarks>
-/// Timers overtake the pool's queue, in which answers from the network wait. So a starved process sees its time-outs
-/// expire on time, and would blame its peers. Whoever has a timer anyway reports how late that was, and a marker then
-/// goes through the queue. So an idle process wakes no more often for this judgement.
-/// </remarks>
+/// <summary>Measures how late this process runs its timers and thread pool work, so that a node does not blame its
+/// peers for its own lag. Thread-safe.</summary>
+/// <remarks>Network replies wait in the pool's queue, which timers bypass. So in a starved process, timeouts expire on
+/// time while the replies are still queued. To detect this, existing timers report how late they fired, and a marker
+/// item then measures the wait in the queue. An idle process needs no extra wake-ups for this.</remarks>
 internal sealed class Promptness(Platform platform) : IThreadPoolWorkItem
 {
-    /// <summary>Shorter waits are ordinary: a collection, or the coarse timers of Windows.</summary>
+    /// <summary>Shorter delays are normal, because of garbage collection or the coarse timers of Windows.</summary>
     private static readonly TimeSpan s_noticeable = TimeSpan.FromMilliseconds(40);
 
     private static readonly TimeSpan s_markerInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>How long a delay counts. It outlasts the time-outs that were running during the delay.</summary>
+    /// <summary>How long a delay is remembered. This outlasts the timeouts that were running during the
+    /// delay.</summary>
     private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
@@ -26,10 +26,10 @@ internal sealed class Promptness(Platform platform) : IThreadPoolWorkItem
     private TimeSpan _longest;
     private TimeSpan _longestAt;
 
-    /// <summary>The ends of the first and the last of the delays that have followed each other closely.</summary>
+    /// <summary>When the first and the last delay of the current series ended.</summary>
     private (TimeSpan First, TimeSpan Last)? _spell;
 
-    /// <summary>Gets the judgement, which includes the wait of a marker that has not run yet.</summary>
+    /// <summary>Gets the current lag, including the wait of a marker that has not run yet.</summary>
     public OwnPace Pace
     {
         get
@@ -91,7 +91,8 @@ internal sealed class Promptness(Platform platform) : IThreadPoolWorkItem
         }
     }
 
-    /// <summary>Only a later measurement ends a delay, never time alone: a very late process measures rarely.</summary>
+    /// <summary>Records a measured delay. Only a later measurement clears it, never time alone, because a badly lagging
+    /// process measures rarely.</summary>
     private void Record(TimeSpan delay, TimeSpan now)
     {
         if (delay >= _longest || now - _longestAt >= s_memory)

@@ -1,9 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>When an item of a <see cref="Mailbox{T}"/> is read if the reader is idle.</summary>
+/// <summary>Specifies when, and on which thread, an idle <see cref="Mailbox{T}"/> processes a posted item.</summary>
 internal enum ReadTime
 {
-    /// <summary>At once, by the poster: the shortest route for a single item.</summary>
+    /// <summary>At once, on the posting thread. This is fastest for a single item.</summary>
     Now,
 
     /// <summary>Soon, on the thread pool, together with what is posted meanwhile: cheaper for many items.</summary>

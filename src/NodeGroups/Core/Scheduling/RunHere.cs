@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Awaits a task, and runs an item on this thread meanwhile. The awaiting code continues on another thread of the
-/// pool, even if the task has completed, so the item may block.</summary>
+/// <summary>An awaitable that runs a work item on the current thread while a task is awaited. The awaiting code always
+/// continues on another pool thread, even if the task has completed, so the item may block.</summary>
 internal readonly struct RunHere<T>(IThreadPoolWorkItem work, ValueTask<T> awaited) : ICriticalNotifyCompletion
 {
     private readonly ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter _awaiter = awaited.ConfigureAwait(false).GetAwaiter();

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Random numbers of a node for code outside its loop. Thread-safe.</summary>
+/// <summary>A node's seeded random number generator for code that runs outside its loop. Thread-safe.</summary>
 /// <param name="seed">The seed of the node, which gives this generator a sequence of its own.</param>
 internal sealed class SharedRandom(ulong seed)
 {

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Runs the periodic checks of all nodes of this process one after the other, on one timer: each timer that
-/// fires alone wakes threads. Thread-safe.</summary>
-/// <remarks>A check must be short.</remarks>
+/// <summary>Runs the periodic checks of all nodes in this process on one timer per period, because separate timers
+/// would each wake threads. Thread-safe.</summary>
+/// <remarks>Checks run one after another, so each must be short.</remarks>
 internal sealed class SharedTicks
 {
     private static readonly ConcurrentDictionary<TimeSpan, SharedTicks> s_byPeriod = new();
@@ -18,7 +18,7 @@ internal sealed class SharedTicks
     }
 
     /// <summary>Runs a check after each period, the first one at most a period from now.</summary>
-    /// <param name="time">The clock. One of the application has a timer for each check.</param>
+    /// <param name="time">The clock. Unless it is the system clock, each check gets its own timer.</param>
     /// <param name="period">The period.</param>
     /// <param name="check">The check.</param>
     /// <returns>Ends the checks when disposed.</returns>
@@ -35,7 +35,8 @@ internal sealed class SharedTicks
         return new Registration(ticks, guarded);
     }
 
-    /// <summary>The failure of a check concerns only its own node, not the one whose timer runs them all.</summary>
+    /// <summary>Runs a check, and reports a failure to the check's own node, not to the node that created the
+    /// timer.</summary>
     private static void Run(Action check, LoopGuard guard)
     {
         try

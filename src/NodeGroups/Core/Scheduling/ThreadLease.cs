@@ -1,7 +1,8 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Lets a thread that reads input run the work that the input causes, while another thread reads on.</summary>
-/// <remarks>What the thread has just read is in the caches of its processor.</remarks>
+/// <summary>Lets a thread that has just read from a socket run the resulting work itself, while another thread
+/// continues reading.</summary>
+/// <remarks>This is faster because the received data is still in that processor's cache.</remarks>
 internal static class ThreadLease
 {
     [ThreadStatic]
@@ -10,8 +11,8 @@ internal static class ThreadLease
     [ThreadStatic]
     private static IThreadPoolWorkItem? t_work;
 
-    /// <summary>Lets this thread accept one item of work. <see cref="Close"/> must follow before it waits or returns.
-    /// Only threads of the pool accept work: another one may be needed elsewhere.</summary>
+    /// <summary>Lets this thread accept one work item. Call <see cref="Close"/> before the thread waits or returns.
+    /// Only pool threads accept work, because other threads may be needed elsewhere.</summary>
     public static void Open() => t_isOpen = Thread.CurrentThread.IsThreadPoolThread;
 
     /// <summary>Runs an item soon, on this thread if it accepts work, else on the thread pool.</summary>

@@ -2,17 +2,18 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>When awaited, it lets the thread pool run what waits. A loop of operations that end at once would otherwise
-/// keep its thread for ever, and a few of them would stop the node.</summary>
+/// <summary>An awaitable that yields the current thread to other work in the thread pool. A loop of publications that
+/// complete synchronously would otherwise keep its thread forever, and a few such loops would starve the
+/// node.</summary>
 internal readonly struct ThreadTurn : ICriticalNotifyCompletion
 {
     private const int Operations = 1024;
 
     public bool IsCompleted => false;
 
-    /// <summary>Counts an operation, and returns whether others should have their turn.</summary>
-    /// <param name="operations">The count of one node. Threads may overwrite each other's steps, which only moves a
-    /// turn.</param>
+    /// <summary>Counts an operation, and returns whether the caller should yield.</summary>
+    /// <param name="operations">The node's counter. A lost update from a concurrent thread only shifts the next
+    /// yield.</param>
     public static bool IsDue(ref int operations) =>
         ++operations % Operations == 0
         && Thread.CurrentThread.IsThreadPoolThread && ThreadPool.PendingWorkItemCount > 0;

@@ -1,6 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Counts running work, to wait for its end. Thread-safe.</summary>
+/// <summary>Counts running background tasks so that shutdown can wait for them, like a wait group.
+/// Thread-safe.</summary>
 internal sealed class WorkCount
 {
     private readonly TaskCompletionSource _none = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -19,7 +20,7 @@ internal sealed class WorkCount
         }
     }
 
-    /// <summary>Waits until all have ended, also those that they started.</summary>
+    /// <summary>Waits until all tasks have ended, including tasks that are added meanwhile.</summary>
     public Task WaitForNoneAsync()
     {
         if (Interlocked.Exchange(ref _isEnding, 1) == 0)

@@ -3,16 +3,17 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Runs user code on the thread pool, many short items for one hand-over. Thread-safe.</summary>
+/// <summary>Runs user code, such as handlers and the continuations of calls, on the thread pool. Many short items share
+/// one worker, which saves thread switches. Thread-safe.</summary>
 /// <remarks>
-/// A worker runs items until none is left or its <see cref="Budget"/> is spent, so items that arrive together continue
-/// together. An item that blocks its thread, or computes for long, delays the others for about two milliseconds: then
-/// <see cref="WorkWatch"/> requests another worker, which requests the next one before it runs an item while others
-/// wait. That needs a free thread; if handlers hold all that the pool has, <see cref="PoolWatch"/> has it create more.
-/// Items may leave commands for later (see <see cref="Gathers"/>), which then share a batch of the loop and a write to
-/// the socket. Each worker flushes them at its start and end, and between items if they are old.
+/// A worker runs items until none is left or its <see cref="Budget"/> is spent. If an item blocks or computes for long,
+/// <see cref="WorkWatch"/> requests another worker after about two milliseconds. While items wait, each new worker then
+/// requests the next worker before it runs an item. If handlers hold all pool threads, <see cref="PoolWatch"/> adds
+/// more.
+/// <para>Items may defer their commands to the node's loop (see <see cref="Gathers"/>), so that the commands share one
+/// batch and one socket write. A worker flushes deferred commands when it starts and ends, and between items if they
+/// are old.</para>
 /// </remarks>
-/// <typeparam name="T">The items.</typeparam>
 internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 {
     public const int Budget = 256;
@@ -20,11 +21,11 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     /// <summary>The number of items after which a worker looks at the clock.</summary>
     private const int ClockItems = 8;
 
-    /// <summary>The number of running calls from which on commands gather: a hand-over costs less than a batch of the
-    /// loop for each.</summary>
+    /// <summary>With this many running calls, commands are processed on the thread pool. One thread switch then costs
+    /// less than a batch for each command.</summary>
     private const int GatherFrom = 8;
 
-    /// <summary>The number of items from which on they are worth two writes.</summary>
+    /// <summary>The number of items at which it pays to split their commands into two socket writes.</summary>
     private const int SplitFrom = 16;
 
     /// <summary>The age at which commands are flushed between items.</summary>
@@ -41,12 +42,11 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 
     /// <summary>Creates an empty queue.</summary>
     /// <param name="platform">The node's platform.</param>
-    /// <param name="guard">Gets the exceptions of items, which cost only that item.</param>
+    /// <param name="guard">Receives the exceptions of items. The other items still run.</param>
     /// <param name="run">Runs an item.</param>
-    /// <param name="flush">Processes the commands that items have left.</param>
-    /// <param name="countAway">Returns how many calls other nodes work on. If there are hardly any, the commands of the
-    /// first half of the items are flushed while the second half runs, so that both sides have work. Null to flush all
-    /// together.</param>
+    /// <param name="flush">Processes the deferred commands.</param>
+    /// <param name="countAway">Returns how many calls other nodes are working on. If there are few, commands are also
+    /// flushed after half of the items, so that both sides stay busy. Null disables this.</param>
     public WorkQueue(Platform platform, LoopGuard guard, Action<T> run, Action flush, Func<int>? countAway = null)
     {
         _clock = platform.Clock;
@@ -60,8 +60,8 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
         }
     }
 
-    /// <summary>Whether the running code belongs to one of several items of a worker that has not been blocked. Then it
-    /// may leave commands for the worker's end.</summary>
+    /// <summary>Whether the calling code may defer commands: it runs on a worker that has several items and has not
+    /// been found blocked.</summary>
     public bool Gathers => _watch is { IsPrompt: true };
 
     /// <summary>Returns when the loop should process a command that this thread posts.</summary>
@@ -69,8 +69,8 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     public ReadTime TimeAmong(int running) =>
         Gathers ? ReadTime.AtFlush : running < GatherFrom ? ReadTime.Now : ReadTime.Soon;
 
-    /// <summary>Flushes a command that this thread has just left for its worker's end, if the worker was blocked
-    /// meanwhile: then it may never end, and what it had left was flushed before.</summary>
+    /// <summary>Flushes a just-deferred command if the worker has meanwhile been found blocked. Such a worker may never
+    /// end, and the flush on its behalf may already have happened.</summary>
     public void FlushIfLate(ReadTime time)
     {
         if (time == ReadTime.AtFlush && !Gathers)
@@ -86,11 +86,11 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
         RequestWorker();
     }
 
-    /// <summary>Adds an item that runs after the next <see cref="Start"/>: an earlier worker would run a few of many
-    /// items.</summary>
+    /// <summary>Adds an item without requesting a worker, so that the worker of the next <see cref="Start"/> finds a
+    /// whole batch.</summary>
     public void Hold(T item) => _items.Enqueue(item);
 
-    /// <summary>Runs the items that are held.</summary>
+    /// <summary>Requests a worker if items wait.</summary>
     public void Start()
     {
         if (!_items.IsEmpty)
@@ -107,7 +107,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
         }
         catch (Exception exception)
         {
-            // On the pool, it would end the process. The next worker has been requested.
+            // An unhandled exception would end the process. The next worker has already been requested.
             _guard.Report("running a handler or completing a call", exception);
         }
     }
@@ -179,7 +179,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
             }
             catch (Exception)
             {
-                // Otherwise no later item would request one.
+                // Otherwise, no later item would request a worker.
                 Volatile.Write(ref _requested, 0);
                 throw;
             }

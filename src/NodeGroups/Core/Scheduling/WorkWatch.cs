@@ -1,14 +1,14 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Notices when the workers of a queue are blocked while items wait: some run, but none has started for a tick
-/// or two. Thread-safe.</summary>
-/// <remarks>Most workers end within microseconds, so a look now and then is cheaper than a second worker each time. The
-/// timer runs only while items wait behind a worker. A worker may never end: the main code of a program continues in
-/// one after it has awaited a call. While items wait, a blocked queue counts as blocked until one of its workers ends,
-/// so many items that block soon run side by side.</remarks>
-/// <param name="time">The clock.</param>
-/// <param name="isAnyWaiting">Returns whether items wait.</param>
-/// <param name="requestWorker">Requests another worker.</param>
+/// <summary>Detects that the workers of a <see cref="WorkQueue{T}"/> are blocked while items wait, and requests another
+/// worker. Thread-safe.</summary>
+/// <remarks>
+/// A worker may never end, for example if a program's main code continues on it after awaiting a call. But most workers
+/// end within microseconds, so a periodic check is cheaper than always starting a second worker. The 1 ms timer runs
+/// only while items wait behind a worker.
+/// <para>The queue counts as blocked if workers are running but none has started since the last tick. It stays blocked
+/// until a worker ends or no items wait, so that many blocking items soon run concurrently.</para>
+/// </remarks>
 internal sealed class WorkWatch(TimeProvider time, Func<bool> isAnyWaiting, Action requestWorker)
 {
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(1);
@@ -68,7 +68,7 @@ internal sealed class WorkWatch(TimeProvider time, Func<bool> isAnyWaiting, Acti
         bool isBlocked = ended < begun && (!isNew || (_isBlocked && hasNoneEnded));
         if (isBlocked)
         {
-            // These workers leave no more commands; the requested one flushes those that they have left.
+            // The blocked workers stop deferring commands. The new worker flushes what they have deferred.
             Interlocked.Exchange(ref _late, begun);
             requestWorker();
         }
