@@ -1,9 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The memory that a <see cref="RumorBuffer"/> keeps in use, in bytes. The buffers of one topic share
-/// it.</summary>
-/// <param name="Total">Its entries with their payloads.</param>
-/// <param name="Largest">The largest of those; 0 if none is worth counting.</param>
+/// <summary>The memory that a subscription's <see cref="RumorBuffer"/> keeps in use, in bytes. Buffers of the same
+/// topic share this memory.</summary>
+/// <param name="Total">The size of all entries, including their payloads.</param>
+/// <param name="Largest">The size of the largest entry; 0 if all are below 1 MiB.</param>
 /// <param name="Pruned">What the budget has dropped since the reader last caught up.</param>
 internal readonly record struct BufferFootprint(long Total, long Largest, long Pruned)
 {

@@ -2,9 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A rumor that a reader has taken from its buffer.</summary>
+/// <summary>A message that a reader has taken from a subscription's buffer, before it is deserialized.</summary>
 /// <param name="First">The first rumor of its run, or the rumor itself.</param>
-/// <param name="Index">Its place in the run.</param>
+/// <param name="Index">The rumor's position in the run.</param>
 /// <param name="Payload">Its payload.</param>
 internal readonly record struct BufferedRumor(RumorMessage First, int Index, ReadOnlyMemory<byte> Payload)
 {

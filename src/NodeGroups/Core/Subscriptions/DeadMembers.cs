@@ -1,8 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Remembers who was declared dead in which group, and which groups this node has left, to tell a
-/// member that returns from a new one. For the loop alone.</summary>
-/// <remarks>Most never return, so it keeps two generations and forgets the older one when the newer is full.</remarks>
+/// <summary>Remembers which members were declared dead in each group, and which groups this node has left, to
+/// distinguish a returning member from a new member. Only the node's loop may use it.</summary>
+/// <remarks>Most dead members never return. To bound memory, there are two generations of entries, and the older
+/// generation is discarded when the newer is full.</remarks>
 internal sealed class DeadMembers
 {
     private const int GenerationLimit = 16_384;

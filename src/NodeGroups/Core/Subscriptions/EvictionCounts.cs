@@ -2,10 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts for each topic the rumors that were evicted before its first subscription. Not
-/// thread-safe.</summary>
-/// <remarks>A count is removed after a retention time without evictions, or when there are more topics than rumors may
-/// be retained.</remarks>
+/// <summary>Counts, for each topic, the messages that <see cref="EarlyRumors"/> has evicted, so that the first
+/// subscription can report them as dropped. Not thread-safe.</summary>
+/// <remarks>A count expires after the retention time without evictions. The limit on retained rumors also limits the
+/// number of topics.</remarks>
 internal sealed class EvictionCounts(GossipSettings settings, TimeProvider timeProvider)
 {
     private readonly LinkedList<Evicted> _order = [];
@@ -13,7 +13,6 @@ internal sealed class EvictionCounts(GossipSettings settings, TimeProvider timeP
 
     public bool IsEmpty => _topics.Count == 0;
 
-    /// <summary>Counts one eviction.</summary>
     public void Add(TopicKey topic)
     {
         if (_topics.TryGetValue(topic, out LinkedListNode<Evicted>? node))

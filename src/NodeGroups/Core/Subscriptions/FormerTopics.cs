@@ -2,10 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Topics whose last subscription here has ended. Their rumors are not kept for the next one. Not
-/// thread-safe.</summary>
-/// <remarks>A topic is removed after a retention time without rumors, or when there are more topics than rumors may be
-/// retained. So a program may use a topic for each request or session.</remarks>
+/// <summary>Remembers the topics whose last subscription on this node has ended, so that their messages are not kept
+/// for a future subscription. Not thread-safe.</summary>
+/// <remarks>An application may use one topic per request or session, so a topic expires after the retention time
+/// without rumors. The limit on retained rumors also limits the number of topics.</remarks>
 internal sealed class FormerTopics(GossipSettings settings, TimeProvider timeProvider)
 {
     private readonly LinkedList<Former> _order = [];
@@ -24,7 +24,7 @@ internal sealed class FormerTopics(GossipSettings settings, TimeProvider timePro
     }
 
     /// <summary>Removes a topic that has a subscription again, or has expired.</summary>
-    /// <returns>False if the topic is not one of these.</returns>
+    /// <returns>False if the topic is not in the table.</returns>
     public bool Remove(TopicKey topic)
     {
         if (!_topics.Remove(topic, out LinkedListNode<Former>? former))
@@ -37,7 +37,7 @@ internal sealed class FormerTopics(GossipSettings settings, TimeProvider timePro
     }
 
     /// <summary>Restarts the retention time of a topic for which a rumor has arrived.</summary>
-    /// <returns>False if the topic is not one of these.</returns>
+    /// <returns>False if the topic is not in the table.</returns>
     public bool Renew(TopicKey topic)
     {
         if (!_topics.TryGetValue(topic, out LinkedListNode<Former>? former))

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The latest view of a group, its watchers and its options. Thread-safe.</summary>
+/// <summary>Holds a group's latest view, its watchers and its options, for code outside the node's loop.
+/// Thread-safe.</summary>
 internal sealed class GroupState(GroupName name, GroupOptions options)
 {
     private readonly LoopLock _lock = new();
@@ -23,14 +24,14 @@ internal sealed class GroupState(GroupName name, GroupOptions options)
     /// <summary>The running totals of the group; null until the machine knows it.</summary>
     public GroupCounters? Counters { get; set; }
 
-    /// <summary>Gets or sets code of the library that the loop tells of each change of the view, and of the
-    /// members that have returned with it. It must not wait.</summary>
+    /// <summary>Gets or sets a library callback that the loop invokes with each view change and the members that have
+    /// returned. It must not block.</summary>
     public Action<GroupViewChange, IReadOnlyList<Member>>? Changed { get; set; }
 
     /// <summary>Whether the machine knows the group.</summary>
     public bool IsKnown { get; private set; }
 
-    /// <summary>Returns the pressure of all subscriptions in this group.</summary>
+    /// <summary>Returns the monitor of this group's slow subscriptions.</summary>
     public ReaderPressure GetPressure(INodeLoop loop, GossipSettings settings, TimeProvider time)
     {
         using (_lock.EnterScope())

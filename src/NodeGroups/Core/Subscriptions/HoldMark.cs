@@ -1,15 +1,18 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>How full a subscription's buffer is when it holds publishers, as a share of its limits.</summary>
-/// <remarks>After a burst, thousands of messages were under way when the hold began, and a slow reader needs minutes to
-/// get back to the usual mark. So the mark rises to what the buffer has, and then sinks by half of what is read.
-/// Publishers continue at half the reader's pace meanwhile. Only one thread at a time may call
+/// <summary>The fill level, as a fraction of a subscription's buffer limits, at which the subscription holds (pauses)
+/// publishers.</summary>
+/// <remarks>After a burst, thousands of messages are still in flight when a hold starts, and a slow reader can need
+/// minutes to get back to the default of 75%. So during a long hold, the threshold rises to the current fill level, and
+/// then falls by half of what is read. For example, if the buffer drains from 200% to 180%, the threshold falls to
+/// 190%. Publishers thus continue at half the reader's rate. Only one thread at a time may call
 /// <see cref="Follow"/>.</remarks>
 internal sealed class HoldMark
 {
     public const double Usual = 0.75;
 
-    /// <summary>By then, publishers have shrunk their windows, and another burst does not follow.</summary>
+    /// <summary>After a hold this long, publishers have shrunk their send windows, so no second burst
+    /// follows.</summary>
     private static readonly TimeSpan s_longHold = TimeSpan.FromSeconds(1.5);
 
     private double _level = Usual;
@@ -17,7 +20,7 @@ internal sealed class HoldMark
 
     public double Level => Volatile.Read(ref _level);
 
-    /// <summary>Moves the mark, after the reader has advanced during a hold.</summary>
+    /// <summary>Adjusts the threshold after the reader has advanced during a hold.</summary>
     /// <param name="fill">How full the buffer is.</param>
     /// <param name="held">How long the hold has lasted.</param>
     /// <param name="hasRoom">Whether the buffer could take another burst, since released publishers send one.</param>
@@ -30,7 +33,7 @@ internal sealed class HoldMark
         Volatile.Write(ref _level, Math.Max(Usual, level));
     }
 
-    /// <summary>Returns to the usual mark if the reader has worked the burst off.</summary>
+    /// <summary>Restores the default threshold once the buffer has drained below it.</summary>
     public void ResetBelowUsual(double fill)
     {
         if (Level > Usual && fill < Usual)

@@ -3,13 +3,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>An entry of <see cref="EarlyRumors"/>: one rumor, and the small ones that have continued it at once. Not
-/// thread-safe.</summary>
-/// <remarks>Those share a pooled array. With objects of their own, which survive a collection, a stream that nobody reads
-/// would cost more than one that is read.</remarks>
+/// <summary>An entry of <see cref="EarlyRumors"/>, which keeps messages until their topic has a subscription. It stores
+/// one rumor and the small consecutive rumors that directly followed it. Not thread-safe.</summary>
+/// <remarks>The following rumors share a pooled array. Separate objects would survive garbage collections, and make an
+/// unread stream cost more than a stream that is read.</remarks>
 /// <param name="first">The first rumor.</param>
-/// <param name="came">Its timestamp.</param>
-/// <param name="arrival">Its place among all entries.</param>
+/// <param name="came">The timestamp of its arrival.</param>
+/// <param name="arrival">The entry's position in the order of arrival.</param>
 internal sealed class KeptRun(RumorMessage first, long came, long arrival)
 {
     private const int SmallestArray = 256;
@@ -31,8 +31,8 @@ internal sealed class KeptRun(RumorMessage first, long came, long arrival)
 
     private ReadOnlySpan<byte> Payloads => _payloads.AsSpan(_start.._end);
 
-    /// <summary>Adds a rumor of the same topic if it continues the others, and there is room.</summary>
-    /// <param name="like">All of the rumor but its number and payload.</param>
+    /// <summary>Adds a rumor of the same topic if it is the next in sequence and fits.</summary>
+    /// <param name="like">Supplies all fields except the sequence number and payload.</param>
     /// <param name="sequence">Its number.</param>
     /// <param name="payload">Its payload, which is copied.</param>
     public bool TryAdd(RumorMessage like, ulong sequence, ReadOnlySpan<byte> payload)
@@ -79,7 +79,7 @@ internal sealed class KeptRun(RumorMessage first, long came, long arrival)
         }
         else if (_payloads.Length > 8 * Math.Max(SmallestArray, Payloads.Length))
         {
-            // The limits count only payloads, and each of many topics can have such a rest.
+            // Shrink a mostly empty array: the limits count only payloads, and many topics can each have such an array.
             MovePayloads(room: 0);
         }
 

@@ -2,12 +2,12 @@ using NodeGroups.Delivery;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>What a subscription has missed since its start.</summary>
+/// <summary>A snapshot of how many messages a subscription has missed since it was created, by cause.</summary>
 /// <param name="Lost">The rumors that never came.</param>
-/// <param name="Dropped">Those for which there was no room.</param>
-/// <param name="Unreadable">Those that could not be deserialized.</param>
-/// <param name="Warnings">How often rumors may have been missed that nobody can count.</param>
-/// <param name="OwnDeaths">Those warnings whose cause is that others had declared this node dead.</param>
+/// <param name="Dropped">The rumors that did not fit into the buffer.</param>
+/// <param name="Unreadable">The rumors that could not be deserialized.</param>
+/// <param name="Warnings">How often an unknown number of rumors may have been missed.</param>
+/// <param name="OwnDeaths">How many of the warnings arose because others declared this node dead.</param>
 internal readonly record struct LossCounts(long Lost, long Dropped, long Unreadable, long Warnings, long OwnDeaths)
 {
     public LossReport ReportSince(LossCounts earlier) => new()

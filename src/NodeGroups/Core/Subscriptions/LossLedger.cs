@@ -1,16 +1,17 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The lost rumors of which a subscription's reader has not been told yet, as ranges of each origin's numbers.
-/// Thread-safe.</summary>
-/// <remarks>A loss is matched with its place only when a message is read. So the buffer holds nothing for it, and it
-/// outlasts messages that are dropped or unreadable.</remarks>
+/// <summary>Stores the lost messages that a subscription has not yet reported to its reader, as ranges of sequence
+/// numbers for each origin. Thread-safe.</summary>
+/// <remarks>A loss is reported with the next message that is read from the same origin. It is stored outside the
+/// buffer, so it survives when messages are dropped or unreadable.</remarks>
 internal sealed class LossLedger
 {
-    /// <summary>The number of ranges from which a new one is merged with a neighbour, and is thus told early.</summary>
+    /// <summary>With this many ranges, a new range is merged into a neighbour, so its loss may be reported
+    /// early.</summary>
     public const int RangeLimit = 4096;
 
-    /// <summary>The most origins. One that publishes no more never has its last losses taken, so the origin whose last
-    /// loss is oldest makes room.</summary>
+    /// <summary>The maximum number of origins. The last losses of an origin that stops publishing are never taken, so
+    /// the origin whose last loss is oldest is evicted.</summary>
     public const int OriginLimit = 4096;
 
     private readonly Lock _lock = new();

@@ -3,7 +3,8 @@ using NodeGroups.Delivery;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts what a subscription has missed, and wakes those who watch it. Thread-safe.</summary>
+/// <summary>Counts the messages that a subscription has missed, and wakes the readers of its loss reports.
+/// Thread-safe.</summary>
 /// <remarks>A watcher remembers the totals that it last saw, so nothing is queued for it.</remarks>
 internal sealed class LossTotals
 {
@@ -21,10 +22,10 @@ internal sealed class LossTotals
     public void AddDropped(long rumors) => Add(new LossCounts { Dropped = rumors });
 
     /// <summary>Counts an unreadable message.</summary>
-    /// <returns>Their number so far.</returns>
+    /// <returns>The total number of unreadable messages.</returns>
     public long AddUnreadable() => Add(new LossCounts { Unreadable = 1 }).Unreadable;
 
-    /// <summary>Records that messages may be missing which nobody can count.</summary>
+    /// <summary>Records that an unknown number of messages may be missing.</summary>
     public void Warn(bool wasDeclaredDead) => Add(new LossCounts { Warnings = 1, OwnDeaths = wasDeclaredDead ? 1 : 0 });
 
     /// <summary>Ends the streams of all watchers, after their last report.</summary>
@@ -54,7 +55,8 @@ internal sealed class LossTotals
         }
     }
 
-    /// <summary>Returns a task that completes when the totals may differ from these; null if they never will.</summary>
+    /// <summary>Returns a task that completes when the totals may differ from <paramref name="seen"/>; null if they
+    /// never will.</summary>
     public Task? WhenChanged(LossCounts seen)
     {
         lock (_lock)

@@ -2,10 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Watches the slow subscriptions of a group. It notifies the machine whether there are any, and when one of
-/// them last advanced. Thread-safe.</summary>
-/// <remarks>It references the group's state, so that subscriptions from before and after the node left the group are
-/// watched together. A timer looks at them, so that reading a message needs neither a clock nor a post.</remarks>
+/// <summary>Connects a group's subscriptions to flow control. It notifies the state machine whether any reader has
+/// fallen behind, and when such a reader last advanced. Thread-safe.</summary>
+/// <remarks>It references the group's state, so that it covers subscriptions from before and after the node left the
+/// group. A timer polls the slow subscriptions, so that reading a message needs no clock access or post to the
+/// loop.</remarks>
 internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSettings settings, TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
@@ -18,8 +19,8 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
 
     public bool HoldsPublishers => group.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers;
 
-    /// <summary>Gets how many bytes may still arrive after publishers have been stopped: the retention, and what each
-    /// member may have of its own large payloads.</summary>
+    /// <summary>Gets how many bytes may still be in flight after publishers are held: the retention limit, plus each
+    /// member's allowance for its own large payloads.</summary>
     public double UnderwayBytes =>
         settings.RetainedBytesLimit + (Math.Max(1, group.View.Members.Count) * (settings.Large.BytesLimit / 2.0));
 
@@ -44,7 +45,8 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
         Report();
     }
 
-    /// <summary>Notifies the machine again, as after a join, if any is behind. Posts to the loop.</summary>
+    /// <summary>Notifies the state machine again if a subscription is behind, for example after a join. Posts to the
+    /// loop.</summary>
     public void Renew()
     {
         if (FindLastAdvance() is not null)
@@ -86,7 +88,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
             subscription.FollowReader(time.GetElapsedTime(since, now), UnderwayBytes);
         }
 
-        // Publishers do not wait for a reader that has stopped, and would fill any room.
+        // Publishers do not wait for a stalled reader, and would fill any extra capacity.
         bool hasStopped = time.GetElapsedTime(_behind[subscription].Advanced, now) >= settings.HoldLimit;
         subscription.AllowUnderway(hasStopped ? 0 : UnderwayBytes);
         return hasRead;
@@ -100,8 +102,8 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
         }
     }
 
-    /// <summary>Notifies the machine. Two threads may post in another order than they looked, so each checks again
-    /// after its post: the last post is right.</summary>
+    /// <summary>Notifies the state machine. Two threads may post out of order, so each checks the state again after
+    /// posting. The last post is therefore correct.</summary>
     private void Report()
     {
         long? advanced;

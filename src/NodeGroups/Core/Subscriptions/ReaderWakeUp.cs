@@ -2,11 +2,12 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Continues the readers that wait for a rumor. Not thread-safe.</summary>
-/// <remarks>The first one may run on the thread that has received the rumor, once that is free. Further ones get threads of
-/// their own, because the first may block.</remarks>
-/// <param name="buffer">What they read.</param>
-/// <param name="readers">Watches whether the first one blocks; null if nothing does.</param>
+/// <summary>Wakes the readers that wait on an empty subscription buffer when a message arrives. Not
+/// thread-safe.</summary>
+/// <remarks>The first reader may run on the thread that received the message, once that thread is free. Further readers
+/// get their own threads, because the first may block.</remarks>
+/// <param name="buffer">The buffer that they read.</param>
+/// <param name="readers">Detects whether the first reader blocks; null if detection is off.</param>
 internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : IThreadPoolWorkItem
 {
     private readonly TaskCompletionSource _first = new();
@@ -45,12 +46,13 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
         }
     }
 
-    /// <summary>Returns whether the first reader has had a thread since the last call, and has taken no rumor. For one
-    /// thread.</summary>
+    /// <summary>Returns whether the first reader has held a thread since the last call without taking a rumor. Only one
+    /// thread may call it.</summary>
     public bool StillHoldsThread() => HoldsThreadSince(ref _takenAtLook);
 
-    /// <summary>Returns the same for the watch's counts, which are a second apart. Its looks can follow each other at
-    /// once, which is enough to add a thread, but not to blame a reader.</summary>
+    /// <summary>Like <see cref="StillHoldsThread"/>, but for the counts of <see cref="PoolWatch"/>, which are a second
+    /// apart. Its other checks can be close together, which justifies adding a thread but not logging a
+    /// warning.</summary>
     public bool HoldsThreadSinceLastCount() => HoldsThreadSince(ref _takenAtCount);
 
     void IThreadPoolWorkItem.Execute()

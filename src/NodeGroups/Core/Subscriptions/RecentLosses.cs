@@ -2,16 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The losses and warnings of the last retention time, kept for first subscriptions: these get the rumors
-/// that came before them, so they have to learn of the gaps between those. Not thread-safe.</summary>
+/// <summary>Remembers the message losses and loss warnings of the last retention time. A topic's first subscription
+/// receives messages that arrived before it existed, so it must also learn of the gaps between them. Not
+/// thread-safe.</summary>
 internal sealed class RecentLosses(GossipSettings settings, TimeProvider timeProvider)
 {
-    /// <summary>The most losses that are kept. An older one leaves only a warning for its group.</summary>
+    /// <summary>The maximum number of losses. An evicted loss becomes a warning for its group.</summary>
     public const int Limit = 4096;
 
     private readonly Queue<(RumorId First, long Count, long Time)> _losses = new();
 
-    /// <summary>The time of each group's last warning. One without a group concerns all groups.</summary>
+    /// <summary>The time of each group's last warning. The default key stands for all groups.</summary>
     private readonly Dictionary<GroupName, long> _warnings = [];
     private long? _failedAt;
 
@@ -32,7 +33,7 @@ internal sealed class RecentLosses(GossipSettings settings, TimeProvider timePro
     /// <summary>Records a warning for all groups, whose cause is an exception on the node's loop.</summary>
     public void WarnOfFailure() => _failedAt = timeProvider.GetTimestamp();
 
-    /// <summary>Tells a subscription what is kept for its group.</summary>
+    /// <summary>Reports the stored losses and warnings of a subscription's group to that subscription.</summary>
     public void Tell(Subscription subscription)
     {
         Expire();

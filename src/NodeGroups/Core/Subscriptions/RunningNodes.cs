@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The nodes whose code may still send: the members, also those that drain, and those that have left while their
-/// connection is open. Channels and the distributed cache follow these. The loop writes, and any thread may read.</summary>
+/// <summary>Tracks the nodes that may still send messages: all members, including draining members, and nodes that have
+/// left but are still connected. Channels and the distributed cache use this view. The node's loop writes it, and any
+/// thread may read it.</summary>
 internal sealed class RunningNodes
 {
     private readonly GroupState _state = new(GroupName.All, new GroupOptions());
@@ -34,7 +35,8 @@ internal sealed class RunningNodes
     /// <inheritdoc cref="GroupState.End"/>
     public void End() => _state.End();
 
-    /// <summary>A machine that loses power closes no connection, so a successor at the address counts as an end, too.</summary>
+    /// <summary>Removes the departed nodes that have finished. A host that loses power closes no connection, so a node
+    /// also counts as finished once another member has its address.</summary>
     private int RemoveFinished(NodeMachine machine) => _finishing.RemoveAll(
         left => !machine.IsFinishing(left.Id) || _members.Members.Any(member => member.Address == left.Address));
 

@@ -3,9 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Names the topics whose readers do not keep up, which the node's metrics cannot tell apart. Thread-safe.</summary>
-/// <param name="logger">The log of the node.</param>
-/// <param name="time">The clock.</param>
+/// <summary>Logs warnings that name the topics whose readers do not keep up, because the node's metrics do not
+/// distinguish topics. Thread-safe.</summary>
 internal sealed class SlowReaderDiagnostics(ILogger logger, TimeProvider time)
 {
     private readonly RateLimit _blocking = new(time, limit: 1, TimeSpan.FromSeconds(10));
@@ -28,7 +27,7 @@ internal sealed class SlowReaderDiagnostics(ILogger logger, TimeProvider time)
         }
     }
 
-    /// <summary>Names the topic that holds most threads.</summary>
+    /// <summary>Logs the topic whose readers block the most threads.</summary>
     /// <param name="blocked">The topic of each reader that blocks; not empty.</param>
     public void OnBlocking(TopicKey[] blocked)
     {

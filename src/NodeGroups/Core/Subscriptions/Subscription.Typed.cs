@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A subscription. Its reader's thread deserializes the values, so that bad bytes or slow converters do not
-/// delay the node.</summary>
+/// <summary>A subscription that returns typed messages. They are deserialized on the reader's thread, so that invalid
+/// bytes or slow converters do not delay the node.</summary>
 internal sealed class Subscription<T>(
     SubscriptionTable table, GroupName group, Topic<T> topic, SubscriptionOptions options, ReaderPressure? pressure)
     : Subscription(table, group, topic.Name, options, pressure), ISubscription<T>
@@ -62,7 +62,8 @@ internal sealed class Subscription<T>(
         }
     }
 
-    /// <summary>An enumerator that needs no state machine for a message that is there already.</summary>
+    /// <summary>Enumerates a subscription's messages, and avoids an async state machine if a message is already
+    /// buffered.</summary>
     private sealed class Reader(Subscription<T> subscription, CancellationToken cancellationToken)
         : IAsyncEnumerator<Rumor<T>>
     {

@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The unread messages of one topic, during one review of the <see cref="BufferBudget"/>.</summary>
+/// <summary>The buffer sizes of one topic's subscriptions, which <see cref="BufferBudget"/> collects to decide which
+/// unread messages to drop.</summary>
 internal sealed class TopicBacklog
 {
     private readonly List<(Subscription Subscription, BufferFootprint Footprint)> _readers = [];
@@ -19,8 +20,8 @@ internal sealed class TopicBacklog
         Largest = Math.Max(Largest, footprint.Largest);
     }
 
-    /// <summary>Returns the cuts that free memory. A message stays until the last reader that needs it has lost it, so
-    /// a cut always concerns all readers with at least some lag.</summary>
+    /// <summary>Returns the possible steps for freeing memory. Buffers share messages, so a message is freed only when
+    /// all of them drop it. Each step therefore affects all readers with at least a certain lag.</summary>
     public IEnumerable<Cut> ListCuts()
     {
         long rest = 0;
@@ -51,6 +52,8 @@ internal sealed class TopicBacklog
         return hasPruned;
     }
 
+    /// <summary>One possible step for freeing memory: dropping the messages that only a topic's slowest readers
+    /// need.</summary>
     /// <param name="Topic">The topic.</param>
     /// <param name="Lag">The smallest lag of the readers that lose messages.</param>
     /// <param name="Rest">The footprint that the other readers need.</param>

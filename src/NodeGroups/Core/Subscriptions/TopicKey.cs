@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A topic of one group.</summary>
+/// <summary>Identifies a topic within a group, as the key for subscriptions.</summary>
 internal readonly record struct TopicKey(GroupName Group, string Topic)
 {
     public static TopicKey Of(RumorMessage rumor) => new(rumor.Group, rumor.Topic);

@@ -2,10 +2,11 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A reader of transfers. If it is slow, it gets the latest state of each.</summary>
+/// <summary>Queues the progress of large-message transfers for one reader. A slow reader gets only the latest state of
+/// each transfer.</summary>
 internal sealed class TransferWatcher(TransferTable table) : Watcher<TransferProgress>, IDisposable
 {
-    /// <summary>How many transfers wait for a slow reader. Beyond, the oldest is skipped.</summary>
+    /// <summary>How many transfers may wait for a slow reader before the oldest is skipped.</summary>
     public const int Limit = 4096;
 
     private readonly Queue<RumorId> _order = new();

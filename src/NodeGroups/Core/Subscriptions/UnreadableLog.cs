@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Reports messages that a subscription could not read as its topic's type: at most one in ten seconds for
-/// each subscription, and ten a second for the node. Thread-safe.</summary>
+/// <summary>Logs messages that a subscription could not deserialize: at most one in ten seconds for each subscription,
+/// and ten a second for the node. Thread-safe.</summary>
 /// <param name="logger">The log of the node.</param>
 /// <param name="time">The clock.</param>
 /// <param name="all">The members, to name the sender.</param>
@@ -16,17 +16,17 @@ internal sealed class UnreadableLog(ILogger logger, TimeProvider time, GroupStat
     private readonly RateLimitedLog _limit =
         new(time, left => NodeLog.NoticesLeftOut(logger, left, "unreadable messages"));
 
-    /// <summary>Counts the messages within the pause of their subscription. It reports rarely, because the next log
-    /// entry of the subscription has the count, too.</summary>
+    /// <summary>Counts the messages that a subscription's ten-second limit suppresses. It reports rarely, because the
+    /// subscription's next log entry also has the count.</summary>
     private readonly RateLimitedLog _paused =
         new(time, left => NodeLog.NoticesLeftOut(logger, left, "unreadable messages"), window: 30 * s_pause);
 
-    /// <summary>Writes a line, unless there were too many lately.</summary>
+    /// <summary>Logs an unreadable message, unless a rate limit suppresses the entry.</summary>
     /// <param name="rumor">The message.</param>
     /// <param name="type">The type as which the subscription reads it.</param>
     /// <param name="cause">What reading it threw.</param>
     /// <param name="count">How many the subscription could not read so far.</param>
-    /// <param name="logged">When the subscription's last line was written.</param>
+    /// <param name="logged">The timestamp of the subscription's last log entry.</param>
     public void Write(RumorMessage rumor, Type type, Exception cause, long count, ref long logged)
     {
         if (count > 1 && time.GetElapsedTime(Volatile.Read(ref logged)) < s_pause)
@@ -53,7 +53,7 @@ internal sealed class UnreadableLog(ILogger logger, TimeProvider time, GroupStat
             ExceptionKinds.FindUserFailure(cause));
     }
 
-    /// <summary>Returns what a payload looks like: the sender's type does not travel with it.</summary>
+    /// <summary>Describes what a payload looks like, because messages do not carry the sender's type.</summary>
     private static string Describe(ReadOnlySpan<byte> payload)
     {
         ReadOnlySpan<byte> json = payload.TrimStart(" \t\r\n"u8);

@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A reader of a group's changes. If it is slow, it gets several changes as one.</summary>
+/// <summary>Delivers a group's membership changes to one reader. A slow reader gets several changes merged into
+/// one.</summary>
 internal sealed class ViewWatcher(GroupState group, GroupView view) : Watcher<GroupViewChange>, IDisposable
 {
     private readonly HashSet<NodeId> _failed = [];

@@ -2,7 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Brings changes from the loop to one reader. Thread-safe.</summary>
+/// <summary>The base class for passing changes, such as new views or transfer progress, from the node's loop to one
+/// asynchronous reader. Thread-safe.</summary>
 internal abstract class Watcher<T>
     where T : class
 {
@@ -49,10 +50,10 @@ internal abstract class Watcher<T>
         }
     }
 
-    /// <summary>Takes the next change, if there is one. Under the lock.</summary>
+    /// <summary>Takes the next change, if there is one. The caller holds the lock.</summary>
     protected abstract bool TryTake([NotNullWhen(true)] out T? change);
 
-    /// <summary>Wakes the reader. Under the lock.</summary>
+    /// <summary>Wakes the reader. The caller holds the lock.</summary>
     protected void Signal()
     {
         _signal?.TrySetResult();

@@ -1,16 +1,17 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The readers of a node's subscriptions that have been woken and do not wait again yet. If they block, the pool gets
-/// other threads, as it does for handlers. Thread-safe.</summary>
+/// <summary>Tracks the subscription readers that are currently running, so that <see cref="PoolWatch"/> can add pool
+/// threads if they block. Thread-safe.</summary>
 internal sealed class WokenReaders(PoolWatch watch, SlowReaderDiagnostics diagnostics) : PoolUser
 {
     private readonly Lock _lock = new();
     private readonly HashSet<ReaderWakeUp> _woken = [];
 
-    /// <summary>The calls of subscribers. They can block after an await, when they are no longer woken readers.</summary>
+    /// <summary>The number of running subscriber callbacks. They can block after an await, when they are not in
+    /// <see cref="_woken"/>.</summary>
     private int _calls;
 
-    /// <summary>What the watch's thread has seen at its last look.</summary>
+    /// <summary>The number of blocked readers at the last check.</summary>
     private int _blocked;
 
     /// <inheritdoc/>
