@@ -3,15 +3,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Divides a small heap among the parts of a node whose limits have their default values. A share is null if only
-/// the part's own limits apply. Thread-safe.</summary>
-/// <remarks>The shares overlap, because the parts hold the same arrays for the latest messages.</remarks>
-/// <param name="heap">The most bytes that the heap can take.</param>
-/// <param name="options">The node's options.</param>
-/// <param name="logger">The log of the node.</param>
+/// <summary>Divides a heap of less than 2 GiB among a node's buffers and queues, whose default limits could exhaust it.
+/// Thread-safe.</summary>
+/// <remarks>A share is null if only the component's own limits apply: the heap is larger, or the application has
+/// changed those limits. The shares overlap, because components reference the same arrays for the latest
+/// messages.</remarks>
 internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
 {
-    /// <summary>The heap whose share for large messages is their default limit.</summary>
+    /// <summary>The heap size from which no shares apply. An eighth of it equals the default limit for large
+    /// messages.</summary>
     private const long LargeHeap = 2L << 30;
 
     private static readonly GossipSettings s_gossip = new();
@@ -30,22 +30,24 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
 
     public long? WaitingCalls => options.HandlerQueueLimit == NodeOptions.UsualHandlerQueueLimit ? Divide(heap, 8) : null;
 
-    /// <summary>Gets the share of the payloads of gossip that wait for room in send queues. Repair replaces further
-    /// ones.</summary>
+    /// <summary>Gets the share of gossip payloads that wait for full send queues. Repair replaces dropped
+    /// payloads.</summary>
     public long? WaitingFrames => HasDefaultSendQueues ? Divide(heap, 16) : null;
 
-    /// <summary>Gets the share of the requests and replies that wait there. Nothing replaces them, and a burst for a
-    /// peer that reads is soon gone, so they get what the distributed cache leaves of half of the heap.</summary>
+    /// <summary>Gets the share of requests and replies that wait for full send queues. Nothing replaces them, and a
+    /// burst to a healthy peer drains quickly, so they get half of the heap minus the distributed cache's
+    /// limit.</summary>
     /// <remarks>The garbage collector needs a third of the heap free to replace large arrays quickly, and the queues of
     /// frozen peers are full, too. That limits the share to three eighths.</remarks>
     public long? WaitingCallFrames => HasDefaultSendQueues && Divide(heap, 8) is { } eighth
         ? Math.Clamp((4 * eighth) - CacheBytes, LeastWaitingCallFrames, 3 * eighth)
         : null;
 
-    /// <summary>Gets the part of that share which calls have even in a heap that is nearly full.</summary>
+    /// <summary>Gets the minimum of <see cref="WaitingCallFrames"/>, which applies even if the heap is nearly
+    /// full.</summary>
     public long LeastWaitingCallFrames => heap / 8;
 
-    /// <summary>Gets the most bytes of calls that may wait for one peer, once they are many.</summary>
+    /// <summary>Gets the byte limit for a long backlog of calls to one peer.</summary>
     public long BacklogOfPeer => Math.Min(256 << 20, heap / 8 * 3);
 
     /// <summary>Gets or sets the limit of the node's distributed cache; 0 if it has none.</summary>
@@ -63,7 +65,7 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
 
     private bool HasDefaultSendQueues => options.Transport.SendQueueBytes == s_transport.SendQueueBytes;
 
-    /// <summary>Shortens the queues of a transport.</summary>
+    /// <summary>Reduces a transport's default queue sizes to fit the heap.</summary>
     public static TransportLimits Fit(TransportLimits limits, long heap)
     {
         if (limits.SendQueueBytes == s_transport.SendQueueBytes && heap / 96 < limits.SendQueueBytes)
@@ -82,7 +84,7 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
     /// <summary>Returns whether so much is in use, also by the application, that allocations may soon fail.</summary>
     public bool IsNearlyFull(long liveBytes) => liveBytes > heap / 10 * 7;
 
-    /// <summary>Records that a part keeps less than its own limits allow, and logs that the first time.</summary>
+    /// <summary>Logs, once, that the small heap makes a component keep less than its own limits allow.</summary>
     public void OnExceeded()
     {
         if (!Volatile.Read(ref _hasWarned) && !Interlocked.Exchange(ref _hasWarned, true))
