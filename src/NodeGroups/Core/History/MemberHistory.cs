@@ -2,17 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Remembers how members came and went, and which failed ones have no successor. Thread-safe.</summary>
-/// <remarks>The node's loop writes it, so each step takes constant time, or as long as the few losses take to
-/// search.</remarks>
+/// <summary>Records the latest membership changes, such as joins and failures, and which failed members have not been
+/// replaced. Thread-safe.</summary>
+/// <remarks>The node's loop writes it, so updates must be fast. At most, they search the few recent losses.</remarks>
 /// <param name="time">The node's clock.</param>
 /// <param name="detectionTime">How long it can take to notice that a member has ended.</param>
 internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
 {
     private const int ChangeLimit = 200;
 
-    /// <summary>The time for which a member that was declared dead may well be running behind a stall or a cut. Without
-    /// an end, a machine that has crashed would count for ever.</summary>
+    /// <summary>How long a member that was declared dead is assumed to be possibly running, but stalled or partitioned.
+    /// Without a limit, a crashed host would count forever.</summary>
     private static readonly TimeSpan s_recentLoss = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
@@ -69,7 +69,7 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
         }
     }
 
-    /// <summary>Returns whether a member has left in order, among the latest changes.</summary>
+    /// <summary>Returns whether the latest changes include a member's graceful shutdown.</summary>
     public bool HasLeft(NodeId member)
     {
         lock (_lock)
@@ -79,7 +79,8 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
     }
 
     /// <summary>Records a notice if it is about a member.</summary>
-    /// <returns>False if it is about the end of a member that had ended before this node saw it.</returns>
+    /// <returns>False if the notice reports the suspicion or death of a member that this node does not list as
+    /// present.</returns>
     public bool Record(ProtocolNotice notice)
     {
         if (notice.Member is not { } member)

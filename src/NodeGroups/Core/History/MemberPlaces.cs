@@ -2,12 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The places that members left open when they fell silent, failed or left, until others take them. Not
-/// thread-safe.</summary>
-/// <remarks>
-/// A member that joins takes one place: of the member at its address, else of one with its name. So a failure counts
-/// until as many members of that name are present as before. It may join before the end of the other is noticed.
-/// </remarks>
+/// <summary>Matches joining members with members that were suspected, failed or left, to determine which failed members
+/// have not been replaced. Not thread-safe.</summary>
+/// <remarks>A restarted instance has a new id, so ids cannot show that it replaces a failed member. Instead, each
+/// missing member leaves a vacancy. A joining member fills one vacancy: the one with its address, or else one with its
+/// name. So a failure counts until as many members with that name are present as before. The successor may join before
+/// the failure is detected.</remarks>
 /// <param name="time">The node's clock.</param>
 /// <param name="detectionTime">How long it can take to notice that a member has ended.</param>
 internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
@@ -15,19 +15,21 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
     private const int PlaceLimit = ProtocolLimits.Members;
     private const int ArrivalLimit = 100;
 
-    /// <summary>How long a failed member counts if no other takes its place.</summary>
+    /// <summary>How long a failed member counts if it is not replaced.</summary>
     private static readonly TimeSpan s_lossMemory = TimeSpan.FromHours(1);
 
-    /// <summary>How long the place of a member that left is kept for its successor, as in a rolling restart.</summary>
+    /// <summary>How long the vacancy of a member that left is kept for its successor, as in a rolling
+    /// restart.</summary>
     private static readonly TimeSpan s_restartTime = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<NodeId, Place> _places = [];
     private readonly Dictionary<NodeAddress, NodeId> _holders = [];
 
-    /// <summary>The latest members that took no place. Perhaps their predecessors have not been missed yet.</summary>
+    /// <summary>The latest members that filled no vacancy. Their predecessors' failures may not have been detected
+    /// yet.</summary>
     private readonly List<(Member Member, long At)> _arrivals = [];
 
-    /// <summary>The order in which places are taken by name.</summary>
+    /// <summary>Why a member is missing. Vacancies with the same name are filled in this order.</summary>
     private enum PlaceKind
     {
         Left,
@@ -35,7 +37,7 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
         Silent,
     }
 
-    /// <summary>Gets the failed members whose place is open, the oldest first.</summary>
+    /// <summary>Gets the failed members that have not been replaced, the oldest first.</summary>
     public IReadOnlyList<MemberLoss> Losses
     {
         get
@@ -54,7 +56,7 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
     {
         bool isReplacing = _holders.ContainsKey(member.Address);
         _holders[member.Address] = member.Id;
-        if (!isReplacing) // Else the end of the other is not known yet, and will cause no loss.
+        if (!isReplacing) // Otherwise, it replaces a member whose end is not yet known.
         {
             TakePlace(member);
         }
@@ -77,14 +79,14 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
         _holders[member.Address] = member.Id;
         if (!_places.Remove(member.Id))
         {
-            TakePlace(member); // Another has taken its own.
+            TakePlace(member); // Another member has filled this member's vacancy.
         }
     }
 
     /// <summary>Records that a member failed.</summary>
     /// <param name="member">The member.</param>
     /// <param name="since">Since when it was present.</param>
-    /// <param name="cause">Why it is taken for dead.</param>
+    /// <param name="cause">Why it was declared dead.</param>
     public void OnFailed(Member member, long since, string cause)
     {
         bool isTaken = _places.Remove(member.Id, out Place? place) ? place.IsTaken : TakeArrival(member, since);
@@ -150,8 +152,8 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
         return _holders.ContainsKey(member.Address);
     }
 
-    /// <summary>Returns whether a member of the same name joined just before this one was missed. Those that started
-    /// together do not replace each other.</summary>
+    /// <summary>Finds and removes a successor with the same name that joined just before this member went missing.
+    /// Members that started together do not replace each other.</summary>
     private bool TakeArrival(Member member, long since)
     {
         int index = _arrivals.FindIndex(arrival => arrival.Member.Name == member.Name
@@ -186,6 +188,6 @@ internal sealed class MemberPlaces(TimeProvider time, TimeSpan detectionTime)
 
 /// <summary>A member that failed and has no successor.</summary>
 /// <param name="Member">The member.</param>
-/// <param name="Cause">Why it is taken for dead.</param>
-/// <param name="At">When, as a timestamp of the node's clock.</param>
+/// <param name="Cause">Why it was declared dead.</param>
+/// <param name="At">When it was declared dead, as a timestamp of the node's clock.</param>
 internal readonly record struct MemberLoss(Member Member, string Cause, long At);
