@@ -2,17 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Names an entry of a group: a key within a map.</summary>
+/// <summary>Identifies a shared value within a group: the name of a map, and a key in that map.</summary>
 /// <remarks>Members compare their entries by <see cref="Bucket"/> and in this type's order, so neither can ever
 /// change.</remarks>
 internal readonly struct EntryKey(string map, string key) : IEquatable<EntryKey>, IComparable<EntryKey>
 {
     public const int Buckets = 64;
 
-    /// <summary>The map of <c>all</c> that has each member's tags, by its id.</summary>
+    /// <summary>The map in the group <c>all</c> that holds each member's tags, keyed by member ID.</summary>
     public const string TagsMap = "nodegroups.tags";
 
-    /// <summary>The map of <c>all</c> whose keys are paths of the configuration.</summary>
+    /// <summary>The map in the group <c>all</c> that holds the shared settings, keyed by configuration path.</summary>
     public const string SettingsMap = "configuration";
 
     public string Map { get; } = map;
@@ -26,14 +26,14 @@ internal readonly struct EntryKey(string map, string key) : IEquatable<EntryKey>
 
     public bool IsTags => Map == TagsMap;
 
-    /// <summary>Gets whether the map is a name, and the key is text within its limit.</summary>
+    /// <summary>Gets whether the map name is valid, and the key is non-empty Unicode within the size limit.</summary>
     public bool IsValid => NameRules.IsValid(Map) && Utf8Text.CountBytes(Key) is > 0 and <= ValueLimits.KeyBytes;
 
     public bool Equals(EntryKey other) => Hash == other.Hash && Key == other.Key && Map == other.Map;
 
     public override bool Equals(object? obj) => obj is EntryKey other && Equals(other);
 
-    // Not the stable hash: keys may come from an application's users, who could choose some that collide.
+    // The stable hash alone is unsafe: keys may come from users, who could choose keys that collide.
     public override int GetHashCode() => HashCode.Combine(Key, Hash);
 
     public int CompareTo(EntryKey other) =>

@@ -1,6 +1,6 @@
 namespace NodeGroups.Values;
 
-/// <summary>Keeps the entries of a node's groups beyond its process. Thread-safe; no method blocks or throws.</summary>
+/// <summary>Persists a node's shared values across restarts. Thread-safe; no method blocks or throws.</summary>
 internal interface IValueStore : IAsyncDisposable
 {
     /// <summary>Gets why the store cannot write; null while it can.</summary>
@@ -9,7 +9,7 @@ internal interface IValueStore : IAsyncDisposable
     /// <summary>Gets the number of appended entries that are not stored yet.</summary>
     int Unstored { get; }
 
-    /// <summary>Returns what the store has of a group, with all that was appended so far.</summary>
+    /// <summary>Returns a group's entries, including those that are appended but not yet written.</summary>
     StoredValues Read(GroupName group);
 
     /// <summary>Stores entries, none of them tags.</summary>
@@ -21,29 +21,30 @@ internal interface IValueStore : IAsyncDisposable
     Task<bool> AppendAsync(
         GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten, ValueLineage? lineage = null);
 
-    /// <summary>Sets a group's entries aside, because they are outdated. They are gone from <see cref="Read"/> at once,
-    /// and from the store before anything that is appended later counts as stored.</summary>
+    /// <summary>Discards a group's outdated entries. They disappear from <see cref="Read"/> at once, and from the disk
+    /// before any later append counts as stored.</summary>
     /// <param name="group">The group.</param>
     /// <param name="upTo">The greatest outdated stamp. Entries above it stay.</param>
     void Discard(GroupName group, ulong upTo = ulong.MaxValue);
 }
 
-/// <summary>What a store has of a group.</summary>
-/// <param name="Entries">Values and marks, one for each key, in the order of their keys.</param>
+/// <summary>The shared values of one group, as read from the data folder.</summary>
+/// <param name="Entries">Values and tombstones, one for each key, in key order.</param>
 /// <param name="Newest">The greatest stamp among them.</param>
 /// <param name="Forgotten">See <see cref="ValueTable.Forgotten"/>.</param>
-/// <param name="Lineage">The writes that they include; null if only 0.1.1443 has stored them.</param>
+/// <param name="Lineage">Their lineage; null if only version 0.1.1443 has stored them.</param>
 internal sealed record StoredValues(
     IReadOnlyList<ValueEntry> Entries, ulong Newest, ulong Forgotten, ValueLineage? Lineage = null)
 {
-    /// <summary>Returns whether these entries never included the last mark that members have dropped.</summary>
+    /// <summary>Returns whether the store never received the newest tombstone that the members have pruned.</summary>
     public bool HasMissed(ulong forgotten) =>
         forgotten > Forgotten && !Entries.Any(entry => entry.IsMark && entry.Stamp == forgotten);
 
-    /// <summary>Returns the stamp up to which the entries are outdated: the members have had them, and may have removed
-    /// them without a trace.</summary>
-    /// <param name="forgotten">The greatest stamp of a mark that the members have dropped.</param>
-    /// <param name="members">Their lineage; null for 0.1.1443, where only the stamps can tell.</param>
+    /// <summary>Returns the stamp up to which the stored entries are outdated: the members once had those entries, and
+    /// may have removed them and pruned the tombstones.</summary>
+    /// <param name="forgotten">The greatest stamp of a tombstone that the members have pruned.</param>
+    /// <param name="members">The members' lineage; null for version 0.1.1443, in which case only the stamps
+    /// decide.</param>
     public ulong FindOutdated(ulong forgotten, ValueLineage? members) =>
         !HasMissed(forgotten) ? 0
         : Lineage is not null && members is not null ? Math.Min(forgotten, members.FindCovered(Lineage))

@@ -1,6 +1,6 @@
 namespace NodeGroups.Values;
 
-/// <summary>The rules for paths of the configuration, such as <c>Limits:Max</c>.</summary>
+/// <summary>Compares and splits configuration paths, such as <c>Limits:Max</c>, for shared settings.</summary>
 internal static class SettingPath
 {
     public static StringComparer Comparer => StringComparer.OrdinalIgnoreCase;
@@ -10,8 +10,8 @@ internal static class SettingPath
         path.StartsWith(section, StringComparison.OrdinalIgnoreCase)
         && (path.Length == section.Length || path[section.Length] == ':');
 
-    /// <summary>Returns whether a path is one of some sections or lies below one. It allocates nothing, because every
-    /// read of the configuration comes here.</summary>
+    /// <summary>Returns whether a path is at or below any of the sections. It does not allocate, because every
+    /// configuration read calls it.</summary>
     public static bool IsWithin(ReadOnlySpan<char> path, HashSet<string> sections)
     {
         HashSet<string>.AlternateLookup<ReadOnlySpan<char>> lookup = sections.GetAlternateLookup<ReadOnlySpan<char>>();

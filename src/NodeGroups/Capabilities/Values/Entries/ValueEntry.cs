@@ -5,19 +5,20 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>One write of a key: a value, or a mark that says that the value was removed. Immutable.</summary>
+/// <summary>One write of a shared value: the value itself, or a tombstone that records its removal. The last writer
+/// wins. Immutable.</summary>
 internal sealed class ValueEntry
 {
-    /// <summary>The stamps of one millisecond of a wall clock.</summary>
+    /// <summary>The number of stamps per millisecond of wall-clock time.</summary>
     public const ulong StampsPerMillisecond = 65_536;
 
-    /// <summary>The fields that an entry has in a data folder today.</summary>
+    /// <summary>The fields that this version writes for an entry in a data folder.</summary>
     private static readonly string[] s_knownFields = ["group", "map", "key", "stamp", "writer", "value"];
 
     /// <param name="key">The map and key.</param>
-    /// <param name="stamp">The place of the write among those of its key.</param>
+    /// <param name="stamp">The timestamp that orders the writes of the key.</param>
     /// <param name="writer">The node that claims the write.</param>
-    /// <param name="value">The value's JSON; null for a mark.</param>
+    /// <param name="value">The value's JSON; null for a tombstone.</param>
     /// <param name="laterFields">See <see cref="LaterFields"/>; null for none.</param>
     public ValueEntry(EntryKey key, ulong stamp, NodeId writer, byte[]? value, byte[]? laterFields = null)
     {
@@ -37,40 +38,41 @@ internal sealed class ValueEntry
 
     public NodeId Writer { get; }
 
-    /// <summary>Gets the value's JSON as it was written; null for a mark.</summary>
+    /// <summary>Gets the value's JSON as it was written; null for a tombstone.</summary>
     public byte[]? Value { get; }
 
-    /// <summary>Gets the fields that later versions have added, as a JSON object; empty for none. Members pass them on
-    /// and store them.</summary>
+    /// <summary>Gets the fields that later versions have added, as a JSON object; empty for none. Members forward and
+    /// store them unchanged.</summary>
     public byte[] LaterFields { get; }
 
     public bool IsMark => Value is null;
 
-    /// <summary>Gets the bytes of key and value, which count for <see cref="ValueLimits.Bytes"/>.</summary>
+    /// <summary>Gets the size of the key and value, which counts toward <see cref="ValueLimits.Bytes"/>.</summary>
     public int Size { get; }
 
     /// <summary>Gets a hash of all parts that is the same in every process and version.</summary>
     public ulong Hash { get; }
 
-    /// <summary>Gets the time of the writer's clock, unless that was behind the key's earlier stamp.</summary>
+    /// <summary>Gets the stamp as a time. It is the writer's clock time, unless an earlier stamp was ahead of that
+    /// clock.</summary>
     public DateTimeOffset Time => DateTimeOffset.FromUnixTimeMilliseconds(
         Math.Min((long)(Stamp / StampsPerMillisecond), DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()));
 
-    /// <summary>Gets or sets what a reader has made of <see cref="Value"/>, for the next reader.</summary>
+    /// <summary>Gets or sets the cached result of deserializing <see cref="Value"/>.</summary>
     public object? Parsed
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Gets whether an entry from another member or from a file keeps the rules. Its value need not be JSON:
-    /// readers skip what they cannot read.</summary>
+    /// <summary>Gets whether an entry from another member or a file is well-formed. The value need not be JSON, because
+    /// readers skip values that they cannot read.</summary>
     public bool IsValid => Key.IsValid && Stamp > 0
         && (Value is null || (Value.Length <= ValueLimits.ValueBytes && Utf8.IsValid(Value)))
         && (LaterFields.Length == 0 || AreLaterFields(LaterFields));
 
-    /// <summary>Returns whether this entry replaces another of its key. Every member decides alike, in whatever order
-    /// it receives them.</summary>
+    /// <summary>Returns whether this entry supersedes another entry of the same key. All members decide alike,
+    /// regardless of the order of arrival.</summary>
     public bool Beats(ValueEntry other) =>
         Stamp != other.Stamp ? Stamp > other.Stamp
         : Writer != other.Writer ? Writer > other.Writer

@@ -6,19 +6,19 @@ internal static class ValueLimits
     public const int KeyBytes = 256;
     public const int ValueBytes = 32 * 1024;
 
-    /// <summary>The size of <see cref="ValueEntry.LaterFields"/>.</summary>
+    /// <summary>The maximum size of <see cref="ValueEntry.LaterFields"/>.</summary>
     public const int LaterFieldsBytes = 1024;
 
-    /// <summary>The number of values to which a writer can fill a group.</summary>
+    /// <summary>The number of values in a group at which writes of new keys fail.</summary>
     public const int Values = 16_384;
 
-    /// <summary>The size of keys and values to which a writer can fill a group.</summary>
+    /// <summary>The total size of a group's keys and values that a write must not exceed.</summary>
     public const long Bytes = 16 * 1024 * 1024;
 
-    /// <summary>How many times as much a member accepts from others: both sides of a cut may have filled the
-    /// group.</summary>
+    /// <summary>The factor by which entries from other members may exceed the limits, because both sides of a partition
+    /// may have filled the group.</summary>
     public const int MergeFactor = 2;
 
-    /// <summary>The number of marks that a group keeps.</summary>
+    /// <summary>The number of tombstones that a group keeps.</summary>
     public const int Marks = 16_384;
 }

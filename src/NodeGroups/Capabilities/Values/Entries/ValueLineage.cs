@@ -2,13 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Tells which writes a copy has had, so that it can be known whether a value that it lacks was removed or
-/// never arrived. Immutable.</summary>
-/// <remarks>A node that founds a group starts an <i>era</i> with a random id. Members that get all its entries take
-/// part in the era, which is open for them. In a data folder, it ends with the folder's newest stamp.</remarks>
+/// <summary>Records which writes a copy of a group's shared values has received. Immutable.</summary>
+/// <remarks>
+/// If a data folder has a value that the members lack, the value was either removed or never reached them. To tell
+/// which, the node that founds a group starts an <i>era</i> with a random ID. Each copy that receives all entries
+/// inherits the era. As in a version vector, an era has an end stamp. It is open in a running node, and ends at the
+/// newest stored stamp when it is read from a data folder.
+/// </remarks>
 internal sealed class ValueLineage
 {
-    /// <summary>The number of eras that are kept, those that end last.</summary>
+    /// <summary>The number of eras to keep. The eras that end last are kept.</summary>
     public const int EraLimit = 16;
 
     private const ulong Open = ulong.MaxValue;
@@ -17,7 +20,7 @@ internal sealed class ValueLineage
 
     private ValueLineage(List<Era> eras)
     {
-        // Not LINQ, which each node would have to compile for these types at its start.
+        // LINQ is avoided, because each node would have to compile it for these types at startup.
         eras.Sort(static (x, y) => x.End != y.End ? y.End.CompareTo(x.End) : x.Id.CompareTo(y.Id));
         foreach (Era era in eras)
         {
@@ -60,14 +63,15 @@ internal sealed class ValueLineage
     public ValueLineage EndAt(ulong stamp) =>
         new(_eras.ConvertAll(era => era.End == Open ? era with { End = Math.Min(stamp, Open - 1) } : era));
 
-    /// <returns>The lineage of a copy that has the entries of both; this instance if that is no change.</returns>
+    /// <returns>The lineage of a copy that has the entries of both copies; this instance if nothing changes.</returns>
     public ValueLineage Merge(ValueLineage other)
     {
         ValueLineage merged = new([.. _eras, .. other._eras]);
         return merged.Hash == Hash ? this : merged;
     }
 
-    /// <summary>Returns the stamp up to which this copy has had all writes of another.</summary>
+    /// <summary>Returns the stamp up to which this copy has received all writes of the other copy; 0 if they share no
+    /// era.</summary>
     public ulong FindCovered(ValueLineage other)
     {
         ulong covered = ulong.MaxValue;

@@ -2,35 +2,37 @@ using System.Collections.Concurrent;
 
 namespace NodeGroups.Values;
 
-/// <summary>What became of an entry that a table was given.</summary>
+/// <summary>The result of merging an entry into a <see cref="ValueTable"/>.</summary>
 internal enum MergeResult
 {
     /// <summary>The table has changed.</summary>
     Taken,
 
-    /// <summary>The table has this entry or a newer one, or it is a mark too old to keep.</summary>
+    /// <summary>The table has this entry or a newer one, or the entry is a tombstone that is too old to keep.</summary>
     Outdated,
 
-    /// <summary>The table has no room for the value.</summary>
+    /// <summary>The value would exceed the table's capacity.</summary>
     Refused,
 }
 
-/// <summary>The newest entry of each key of a group. Only <see cref="Find"/> is thread-safe.</summary>
-/// <remarks>Tags are entries, too, but count for none of the totals and limits.</remarks>
+/// <summary>The in-memory table of a group's shared values, with the newest entry of each key. Only <see cref="Find"/>
+/// is thread-safe.</summary>
+/// <remarks>Member tags are entries too, but do not count toward the limits or the digest.</remarks>
 internal sealed class ValueTable
 {
-    /// <summary>Beyond the stamp of any clock. A key that followed a greater one could run out of stamps.</summary>
+    /// <summary>A stamp that no clock reaches. Writes are not ordered after other keys with such stamps, because they
+    /// could run out of stamps.</summary>
     private const ulong FollowedLimit = 0xF000_0000_0000_0000;
 
     private readonly ulong[] _sums = new ulong[EntryKey.Buckets];
 
-    // Most nodes never have an entry, so the collections are created with the first.
+    // Most nodes never have an entry, so the collections are created on first use.
     private volatile ConcurrentDictionary<EntryKey, ValueEntry>[]? _buckets;
     private SortedSet<ValueEntry>? _marks;
     private HashSet<ValueEntry>? _settings;
     private ulong _newestFollowed;
 
-    /// <summary>Gets the number of entries: values, marks and tags.</summary>
+    /// <summary>Gets the number of entries: values, tombstones and tags.</summary>
     public int Count { get; private set; }
 
     public int ValueCount { get; private set; }
@@ -38,13 +40,13 @@ internal sealed class ValueTable
     /// <summary>Gets the size of the values, with their keys.</summary>
     public long ValueBytes { get; private set; }
 
-    /// <summary>Gets a hash of values and marks that is equal on members that agree.</summary>
+    /// <summary>Gets a hash of values and tombstones that is equal on members that agree.</summary>
     public ulong Digest { get; private set; }
 
-    /// <summary>Gets the greatest stamp that a value or mark has had.</summary>
+    /// <summary>Gets the greatest stamp that a value or tombstone has had.</summary>
     public ulong Newest { get; private set; }
 
-    /// <summary>Gets the greatest stamp of any mark that a member has dropped.</summary>
+    /// <summary>Gets the greatest stamp of any tombstone that a member has pruned.</summary>
     public ulong Forgotten { get; private set; }
 
     /// <summary>Gets the sum of the entries' hashes in each bucket.</summary>
@@ -65,17 +67,18 @@ internal sealed class ValueTable
             .SelectMany(bucket => InBucket(bucket).OrderBy(static entry => entry.Key))
             .Where(entry => after is not { } last || entry.Key.CompareTo(last) > 0);
 
-    /// <summary>Returns the stamp for a write, which beats all that this table has seen of the key.</summary>
+    /// <summary>Returns the stamp for a new write, which is greater than any stamp that this table has seen for the
+    /// key.</summary>
     /// <exception cref="InvalidOperationException">A member has used up the key's stamps.</exception>
     public ulong NextStamp(in EntryKey key, DateTimeOffset now, bool isRemoval = false)
     {
-        // A key that is not here may have had a mark that is forgotten.
+        // A missing key may have had a tombstone that was pruned.
         ulong seen = Math.Max(Find(key)?.Stamp ?? 0, Forgotten);
         ulong clock = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds()) * ValueEntry.StampsPerMillisecond;
         if (isRemoval)
         {
-            // Marks are dropped in the order of their stamps, which no wrong clock may disturb. Values do not follow
-            // other keys, or one fast clock would disorder them all.
+            // Tombstones are pruned in stamp order, so a removal is ordered after all entries, even if the clock is
+            // wrong. Values are not, because one fast clock would then distort the order of all keys.
             seen = Math.Max(seen, _newestFollowed);
         }
         else if (key.Map == EntryKey.SettingsMap && _newestFollowed >= clock)
@@ -89,8 +92,8 @@ internal sealed class ValueTable
                 "The key cannot be overwritten, because its current value has the highest possible timestamp.");
     }
 
-    /// <summary>Returns whether an entry keeps the table within a multiple of its limits, or does not enlarge
-    /// it.</summary>
+    /// <summary>Returns whether an entry keeps the table within a multiple of its limits, or does not enlarge the
+    /// table.</summary>
     public bool HasRoomFor(ValueEntry entry, int factor)
     {
         if (!Counts(entry))
@@ -135,7 +138,7 @@ internal sealed class ValueTable
         return MergeResult.Taken;
     }
 
-    /// <summary>Deletes an entry without leaving a mark.</summary>
+    /// <summary>Deletes an entry without leaving a tombstone.</summary>
     public void Remove(in EntryKey key)
     {
         if (_buckets is { } buckets && buckets[key.Bucket].TryRemove(key, out ValueEntry? entry))
@@ -144,7 +147,7 @@ internal sealed class ValueTable
         }
     }
 
-    /// <summary>Returns whether the table has a mark with a stamp. It is fast for the oldest.</summary>
+    /// <summary>Returns whether a tombstone has this stamp. The search starts at the oldest tombstone.</summary>
     public bool HasMark(ulong stamp) => _marks?.FirstOrDefault(mark => mark.Stamp >= stamp)?.Stamp == stamp;
 
     /// <summary>Raises <see cref="Forgotten"/>.</summary>
@@ -163,7 +166,8 @@ internal sealed class ValueTable
 
     private IEnumerable<ValueEntry> InBucket(int bucket) => _buckets?[bucket].Values ?? [];
 
-    /// <summary>Raises a stamp to those of the settings above and below a path, which apply in that order.</summary>
+    /// <summary>Raises a stamp to the newest stamp of the settings above or below a path, because overlapping settings
+    /// apply in stamp order.</summary>
     private ulong RaiseToOverlapping(string path, ulong stamp)
     {
         foreach (ValueEntry other in _settings ?? [])
