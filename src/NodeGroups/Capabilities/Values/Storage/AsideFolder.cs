@@ -3,11 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Storage;
 
-/// <summary>The subfolder with copies of files from which the node has removed damaged or outdated lines. Only people
-/// read them.</summary>
-/// <param name="disk">The disk.</param>
-/// <param name="folder">The subfolder's path.</param>
-/// <param name="files">The files to copy, by name.</param>
+/// <summary>The data folder's subfolder <c>aside</c>. The node backs up its files there before it removes damaged or
+/// outdated lines. The backups are only for manual recovery.</summary>
 internal sealed class AsideFolder(IDisk disk, string folder, IReadOnlyList<(string Name, IDiskFile File)> files)
 {
     public const int CopyLimit = 5;
@@ -18,7 +15,7 @@ internal sealed class AsideFolder(IDisk disk, string folder, IReadOnlyList<(stri
     /// <returns>The pattern of the copies' paths.</returns>
     public async Task<string> CopyAsync()
     {
-        // Numbers and not times: after a wrong clock, the newest copy could be the first to go.
+        // Copies are numbered, not dated, because a wrong clock could cause the newest copy to be deleted first.
         disk.CreateFolder(folder);
         (string Name, long Number)[] earlier =
             [.. disk.ListFiles(folder).Select(name => (name, NumberOf(name))).Where(static copy => copy.Item2 > 0)];

@@ -1,9 +1,12 @@
 namespace NodeGroups.Storage;
 
-/// <summary>The two files of a data folder. One takes the changes, and the other is empty but during a switch. Not
+/// <summary>The two files in which a data folder stores shared values. Changes are appended to the active file. Not
 /// thread-safe.</summary>
-/// <remarks>Entries merge in any order, and a file is emptied only when the other has everything. So the two together
-/// have the state, wherever a process ends.</remarks>
+/// <remarks>
+/// Compaction must survive a crash. So a <i>switch</i> writes the whole state to the spare file, makes that file
+/// active, and only then empties the other file. Entries merge in any order, so the two files together always contain
+/// the state.
+/// </remarks>
 internal sealed class FilePair
 {
     private ValueFile _active;
@@ -15,7 +18,7 @@ internal sealed class FilePair
             ? (second, first)
             : (first, second);
 
-    /// <summary>Gets the size of the file that takes the changes.</summary>
+    /// <summary>Gets the size of the active file.</summary>
     public long Length => _active.Length;
 
     /// <summary>Gets whether a switch was interrupted.</summary>
@@ -27,10 +30,11 @@ internal sealed class FilePair
     /// <inheritdoc cref="ValueFile.IsDisturbed"/>
     public bool IsDisturbed => _active.IsDisturbed || _spare.IsDisturbed;
 
-    /// <summary>Adds lines. At first, this also gives new files their headers and removes a line that is cut
-    /// off.</summary>
+    /// <summary>Appends lines. The first call also writes the headers of new files, and removes an incomplete last
+    /// line.</summary>
     /// <param name="lines">The lines.</param>
-    /// <param name="checksBoth">Whether to check also a file that gets no line, which would slow writes down.</param>
+    /// <param name="checksBoth">Whether to also check files that receive no lines, which is too slow for every
+    /// write.</param>
     public async Task AppendAsync(IReadOnlyList<StoredLine> lines, bool checksBoth)
     {
         checksBoth |= !_isPrepared;
@@ -50,7 +54,7 @@ internal sealed class FilePair
     /// <summary>Replaces all lines of both files.</summary>
     public async Task SwitchAsync(IReadOnlyList<StoredLine> state)
     {
-        // A target that was not empty still has its old lines, which only a second switch removes.
+        // After an interrupted switch, the spare file still has old lines, which only a second switch removes.
         for (int left = IsSwitching ? 2 : 1; left > 0; left--)
         {
             await _spare.AppendAsync(state).ConfigureAwait(false);

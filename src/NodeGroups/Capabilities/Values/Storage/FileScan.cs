@@ -3,10 +3,11 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Storage;
 
-/// <summary>Reads the lines of a file, and tells an interrupted write from damage.</summary>
+/// <summary>Scans one file of a data folder, and distinguishes an interrupted last write (a torn write) from
+/// corruption.</summary>
 internal sealed class FileScan
 {
-    /// <summary>The size from which a line is damaged. An entry needs at most a fifth of it.</summary>
+    /// <summary>The size at which a line counts as damaged. An entry needs at most a fifth of this size.</summary>
     public const int LineBytes = 1024 * 1024;
 
     private static readonly SearchValues<byte> s_digits = SearchValues.Create("0123456789abcdef"u8);
@@ -17,7 +18,7 @@ internal sealed class FileScan
 
     private FileScan(Action<StoredLine> take) => _take = take;
 
-    /// <summary>Gets the size of the file without a line that is cut off.</summary>
+    /// <summary>Gets the size of the file without an incomplete last line.</summary>
     public long Length { get; private set; }
 
     /// <summary>Gets the size of a last line whose write was interrupted.</summary>
@@ -26,7 +27,7 @@ internal sealed class FileScan
     /// <summary>Gets whether the first <see cref="Length"/> bytes end within a line.</summary>
     public bool LacksLineFeed { get; private set; }
 
-    /// <summary>Gets whether no line can be read because a program has converted the whole file.</summary>
+    /// <summary>Gets whether the file is unreadable because a program has re-encoded or compressed it.</summary>
     public bool IsConverted { get; private set; }
 
     /// <summary>Gets whether the file has more than a header.</summary>
@@ -45,7 +46,7 @@ internal sealed class FileScan
         scan.Read(file);
         if (!scan._hasHeader && !scan.HasContent)
         {
-            // Only white space is left, in whose place a header is written.
+            // The file has only white space, which the header will overwrite.
             (scan.Length, scan.LacksLineFeed) = (0, false);
         }
         else if (!scan._hasHeader && scan.DamagedLines == 0)
@@ -60,8 +61,8 @@ internal sealed class FileScan
     private static ReadOnlySpan<byte> Trim(ReadOnlySpan<byte> line) =>
         (line.StartsWith("\ufeff"u8) ? line["\ufeff"u8.Length..] : line).Trim(" \t\r"u8);
 
-    /// <summary>Returns whether bytes can be the start of one line. Zeros cannot, nor lines whose line feeds have
-    /// become carriage returns.</summary>
+    /// <summary>Returns whether the bytes can be the start of a single line. They cannot if they contain zeros, or
+    /// lines separated by carriage returns.</summary>
     private static bool IsStartOfLine(ReadOnlySpan<byte> bytes) =>
         !bytes[..Math.Min(bytes.Length, 8)].ContainsAnyExcept(s_digits)
         && " {\""u8.StartsWith(bytes[Math.Min(bytes.Length, 8)..Math.Min(bytes.Length, 11)])
@@ -123,7 +124,7 @@ internal sealed class FileScan
         }
         else if (LineParser.Parse(bytes[..^1]) is { } line)
         {
-            // The line was complete and may be confirmed: its line feed is damaged.
+            // Only the line feed is damaged. The line is complete, and its write may have been acknowledged.
             _lines++;
             Take(line);
             OnDamaged();

@@ -4,8 +4,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>Keeps entries in a data folder. It writes one batch at a time, on the thread pool; what comes meanwhile
-/// forms the next. Thread-safe.</summary>
+/// <summary>Persists shared values in a data folder. It writes one batch at a time on the thread pool, and entries that
+/// arrive meanwhile form the next batch (group commit). Thread-safe.</summary>
 internal sealed class FolderStore : IValueStore
 {
     private static readonly TimeSpan s_retryInterval = TimeSpan.FromSeconds(10);
@@ -20,19 +20,20 @@ internal sealed class FolderStore : IValueStore
     private readonly LoopGuard _loops;
     private OpenFolder _folder;
 
-    /// <summary>Those who wait for a batch that has not started.</summary>
+    /// <summary>Completes when the next batch, which has not started yet, is written or has failed.</summary>
     private TaskCompletionSource<bool>? _waiting;
 
-    /// <summary>The loop that writes, which alone uses the files; null while there is nothing to write.</summary>
+    /// <summary>The write loop, which is the only user of the files; null while there is nothing to write.</summary>
     private Task? _writing;
     private volatile Task? _closing;
 
-    /// <summary>The file's size after the last switch. Another one cannot help before the file has grown.</summary>
+    /// <summary>The file's size after the last switch (compaction). Another switch is useless until the file has
+    /// grown.</summary>
     private long _switchedLength;
     private bool _needsCopy;
     private bool _needsSwitch;
 
-    /// <summary>Whether the files were disturbed, and have not been written since.</summary>
+    /// <summary>Whether another program changed the files, and they have not been rewritten since.</summary>
     private bool _lacksAll;
     private volatile string? _problem;
 
@@ -60,8 +61,8 @@ internal sealed class FolderStore : IValueStore
     private bool IsSwitchDue => _needsSwitch || _state.HasOutdatedLines
         || _folder.Files.Length > Math.Max(_switchedLength, Math.Max(_limits.SwitchBytes, 2 * _state.Bytes));
 
-    /// <summary>Reads a folder, and repairs what an earlier process has left. A full disk is a
-    /// <see cref="Problem"/>, and no reason not to start.</summary>
+    /// <summary>Opens a folder, and repairs damage and interrupted writes. A full disk sets <see cref="Problem"/>, but
+    /// does not prevent startup.</summary>
     /// <exception cref="DataFolderException">The node cannot use the folder.</exception>
     public static Task<FolderStore> OpenAsync(
         IDisk disk, string path, string cluster, TimeProvider time, ILogger logger, StoreLimits? limits = null) =>
@@ -111,7 +112,7 @@ internal sealed class FolderStore : IValueStore
         }
     }
 
-    /// <summary>Writes what is left, also to a disk that has failed before, and releases the folder.</summary>
+    /// <summary>Writes the remaining entries, even if the disk failed earlier, and releases the folder.</summary>
     public ValueTask DisposeAsync()
     {
         lock (_lock)
@@ -128,7 +129,7 @@ internal sealed class FolderStore : IValueStore
 
     private async Task CloseAsync()
     {
-        // Even a batch without lines finds out whether the files are still there.
+        // Even an empty batch detects whether the files still exist.
         if (!await RequestBatch().ConfigureAwait(false) && _folder.Files.IsDisturbed)
         {
             await RequestBatch().ConfigureAwait(false);
@@ -159,7 +160,7 @@ internal sealed class FolderStore : IValueStore
         }
     }
 
-    /// <returns>Whether all that the state has now is written.</returns>
+    /// <returns>Whether the current state was written.</returns>
     private Task<bool> RequestBatch()
     {
         lock (_lock)
@@ -182,7 +183,7 @@ internal sealed class FolderStore : IValueStore
             }
             catch (Exception exception)
             {
-                // Any kind: .NET reports a file that is too large for its file system as a wrong argument.
+                // Catch everything: .NET throws an ArgumentException if a file is too large for its file system.
                 OnFailed(work, exception.Message);
             }
         }
@@ -206,7 +207,7 @@ internal sealed class FolderStore : IValueStore
             bool isSwitch = IsSwitchDue;
             Batch? batch = _state.Bytes <= _limits.StateBytes ? _state.CreateBatch(isSwitch) : null;
 
-            // Those who wait need the omitted groups, too, which come with the next batch.
+            // If groups are omitted, the callers keep waiting for the next batch, which includes them.
             Work work = new(batch, isSwitch, _needsCopy, batch is { Omitted.Count: > 0 } ? null : _waiting);
             _waiting = work.Waiting is null ? _waiting : null;
             _needsCopy = false;
@@ -224,7 +225,7 @@ internal sealed class FolderStore : IValueStore
 
         if (_folder.Files.IsDisturbed)
         {
-            // The files that are there now may be someone's only backup.
+            // Copy the files that are there now before overwriting them, because they may be someone's only backup.
             _folder = _folder.Reopen();
             work.NeedsCopy = _folder.Files.HasContent;
         }
@@ -253,7 +254,7 @@ internal sealed class FolderStore : IValueStore
                 _problem = null;
                 StorageLog.WritesAgain(_logger, _folder.Name);
 
-                // What came during this batch has not requested one.
+                // Entries that arrived during this batch have not requested a batch.
                 _ = RequestBatch();
             }
 
@@ -271,7 +272,7 @@ internal sealed class FolderStore : IValueStore
                 StorageLog.CannotWrite(_logger, _folder.Name, reason);
             }
 
-            // After a failed write, the system may have dropped more than it, so all is written anew.
+            // After a failed write, the operating system may also have lost earlier data, so everything is rewritten.
             (_problem, _needsSwitch) = (reason, true);
             _needsCopy |= work.NeedsCopy;
             _lacksAll |= _folder.Files.IsDisturbed;
@@ -286,11 +287,11 @@ internal sealed class FolderStore : IValueStore
         }
     }
 
-    /// <summary>One round of the loop that writes.</summary>
+    /// <summary>One iteration of the data folder's write loop.</summary>
     /// <param name="Batch">The lines; null if the state is too large.</param>
-    /// <param name="IsSwitch">Whether they replace those of the files.</param>
-    /// <param name="NeedsCopy">Whether the files are still to be copied aside first.</param>
-    /// <param name="Waiting">Those who wait for this round.</param>
+    /// <param name="IsSwitch">Whether the lines replace the contents of the files.</param>
+    /// <param name="NeedsCopy">Whether the files must be backed up first.</param>
+    /// <param name="Waiting">Notifies the callers that wait for this iteration.</param>
     private sealed record Work(Batch? Batch, bool IsSwitch, bool NeedsCopy, TaskCompletionSource<bool>? Waiting)
     {
         public bool NeedsCopy { get; set; } = NeedsCopy;

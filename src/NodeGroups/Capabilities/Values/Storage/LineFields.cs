@@ -3,7 +3,8 @@ using System.Text.Json;
 
 namespace NodeGroups.Storage;
 
-/// <summary>The fields that this version knows. Those of an entry come first.</summary>
+/// <summary>The JSON fields that this version recognizes in a line of a data folder. The fields of an entry come
+/// first.</summary>
 internal enum LineField
 {
     Group,
@@ -21,7 +22,7 @@ internal enum LineField
     Unknown,
 }
 
-/// <summary>Finds the fields in the JSON of a line, in whatever order they stand.</summary>
+/// <summary>Locates the JSON fields in a line of a data folder, in any order.</summary>
 internal ref struct LineFields
 {
     private static readonly byte[][] s_names =
@@ -56,7 +57,7 @@ internal ref struct LineFields
 
             if (field > LineField.Value)
             {
-                // With their white space: members compare entries by a hash of these bytes.
+                // White space is preserved, because members compare entries by a hash of these bytes.
                 (_beyondEntry ??= []).Add(_beyondEntry.Count == 0 ? (byte)'{' : (byte)',');
                 _beyondEntry.AddRange(json[start..end]);
             }
@@ -78,7 +79,7 @@ internal ref struct LineFields
     /// <summary>Gets whether a field of an entry is there twice.</summary>
     public bool IsAmbiguous { get; }
 
-    /// <summary>Gets the fields that are not those of an entry, as an object; null for none.</summary>
+    /// <summary>Gets all fields other than the standard fields of an entry, as a JSON object; null for none.</summary>
     public readonly byte[]? BeyondEntry => _beyondEntry is null ? null : [.. _beyondEntry, (byte)'}'];
 
     public readonly bool Has(LineField field) => !Raw(field).IsEmpty;
@@ -86,7 +87,7 @@ internal ref struct LineFields
     /// <summary>Returns a field's JSON; empty if there is none.</summary>
     public readonly ReadOnlySpan<byte> Raw(LineField field) => _json[_values[(int)field]];
 
-    /// <summary>Returns a field's text; null if it is missing or no text.</summary>
+    /// <summary>Returns a field's string value; null if the field is missing or not a string.</summary>
     /// <exception cref="InvalidOperationException">It has half of a surrogate pair.</exception>
     public readonly string? ReadText(LineField field)
     {
@@ -110,7 +111,7 @@ internal ref struct LineFields
 
     private static LineField Identify(ref Utf8JsonReader reader)
     {
-        // Only ASCII can be part of a known name, and to compare half of a surrogate pair would throw.
+        // Known names are ASCII, and comparing an unpaired surrogate would throw.
         if (reader.ValueIsEscaped && reader.ValueSpan.Count("\\u"u8) > reader.ValueSpan.Count("\\u00"u8))
         {
             return LineField.Unknown;

@@ -7,13 +7,13 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>Reads a line that <see cref="LineWriter"/> of any version has written.</summary>
+/// <summary>Parses a line of a data folder, as written by any version of <see cref="LineWriter"/>.</summary>
 internal static class LineParser
 {
     private const int StampDigits = 16;
 
-    /// <param name="line">The line without its end.</param>
-    /// <returns>What it says; null if it is damaged.</returns>
+    /// <param name="line">The line without its line ending.</param>
+    /// <returns>The parsed line; null if it is damaged.</returns>
     public static StoredLine? Parse(ReadOnlySpan<byte> line)
     {
         if (line is not [_, _, _, _, _, _, _, _, (byte)' ', (byte)'{', .., (byte)'}']
@@ -37,7 +37,7 @@ internal static class LineParser
     {
         LineFields fields = new(json);
 
-        // Entries first: their later fields can have any other name.
+        // Check for an entry first, because later versions may add fields with any other name to entries.
         return fields.Has(LineField.Key) ? ParseEntry(fields)
             : fields.Has(LineField.Format) ? new HeaderLine(ReadCluster(fields), Encoding.UTF8.GetString(json))
             : fields.Has(LineField.Forgotten) ? ParseForgotten(fields, json)

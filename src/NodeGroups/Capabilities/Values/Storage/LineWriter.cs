@@ -8,7 +8,7 @@ using NodeGroups.Values;
 namespace NodeGroups.Storage;
 
 /// <summary>Writes the lines of a data folder: the CRC-32C of the JSON as eight hex digits, a space, the JSON in UTF-8
-/// and a line feed. This frame never changes.</summary>
+/// and a line feed. This layout never changes.</summary>
 /// <remarks>It escapes only what JSON demands, so people can search the files, and a line's size is known without
 /// writing it.</remarks>
 internal static class LineWriter
@@ -16,7 +16,7 @@ internal static class LineWriter
     /// <summary>The bytes before the JSON.</summary>
     public const int PrefixBytes = 9;
 
-    /// <summary>The size of a mark's line without its group, map and key.</summary>
+    /// <summary>The size of a tombstone's line without its group, map and key.</summary>
     private const int MarkBytes = 111;
 
     /// <summary>The size of <c>,"value":""</c>.</summary>
@@ -68,7 +68,7 @@ internal static class LineWriter
 
     private static void WriteEntry(MemoryStream output, GroupName group, ValueEntry entry)
     {
-        // Names need no escapes.
+        // Group and map names need no escaping.
         WriteRaw(output, $"{{\"group\":\"{group.Value}\",\"map\":\"{entry.Key.Map}\",\"key\":");
         WriteText(output, Encoding.UTF8.GetBytes(entry.Key.Key));
         WriteRaw(output, $",\"stamp\":\"{entry.Stamp:x16}\",\"writer\":\"{entry.Writer}\"");

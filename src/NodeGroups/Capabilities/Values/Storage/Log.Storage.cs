@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about the data folder: 1720 to 1739.</summary>
+/// <summary>Log events 1720 to 1739, about the data folder.</summary>
 internal static partial class StorageLog
 {
     [LoggerMessage(1720, LogLevel.Information, "Opened the data folder {Folder}, which has {Count} entries.")]

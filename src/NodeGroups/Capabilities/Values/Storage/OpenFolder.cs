@@ -21,7 +21,7 @@ internal sealed class OpenFolder : IDisposable
     /// <param name="disk">The disk.</param>
     /// <param name="path">The folder's path.</param>
     /// <param name="cluster">The id of the node's cluster.</param>
-    /// <param name="take">Receives the lines of both files, but for headers and damaged ones.</param>
+    /// <param name="take">Receives the lines of both files, except headers and damaged lines.</param>
     /// <param name="logger">The log.</param>
     /// <exception cref="DataFolderException">The node cannot use the folder.</exception>
     public OpenFolder(IDisk disk, string path, string cluster, Action<StoredLine> take, ILogger logger)
@@ -54,7 +54,7 @@ internal sealed class OpenFolder : IDisposable
         }
     }
 
-    /// <summary>Gets the folder's path, for people.</summary>
+    /// <summary>Gets the folder's path for display.</summary>
     public string Name => PrintableText.From(_path);
 
     public FilePair Files { get; }
@@ -64,7 +64,8 @@ internal sealed class OpenFolder : IDisposable
     /// <summary>Gets whether a file had a damaged line.</summary>
     public bool IsDamaged { get; }
 
-    /// <summary>Releases this folder, and opens the one that has its path now, without taking its lines.</summary>
+    /// <summary>Releases this folder, and opens whatever folder is now at its path, without loading the
+    /// entries.</summary>
     /// <exception cref="DataFolderException">The node cannot use that folder.</exception>
     public OpenFolder Reopen()
     {
@@ -72,7 +73,7 @@ internal sealed class OpenFolder : IDisposable
         return new OpenFolder(_disk, _path, _cluster, static _ => { }, _logger);
     }
 
-    /// <summary>Closes the files, and last the lock.</summary>
+    /// <summary>Closes the files, and then releases the lock.</summary>
     public void Dispose()
     {
         while (_handles.TryPop(out IDisposable? handle))
@@ -88,7 +89,7 @@ internal sealed class OpenFolder : IDisposable
         _handles.Push(_disk.TryLock(path) ?? throw Refuse(
             "is in use by another node. Stop that node, or give each node its own folder.", isInUse: true));
 
-        // .NET ignores a lock that the file system does not support.
+        // .NET silently ignores locks that the file system does not support, so test whether the lock works.
         using IDisposable? second = _disk.TryLock(path);
         if (second is not null)
         {
@@ -98,7 +99,7 @@ internal sealed class OpenFolder : IDisposable
 
     private (string Name, IDiskFile File, FileScan Scan)[] ReadFiles(string cluster, Action<StoredLine> take)
     {
-        // A missing file is created only when the other has shown that the folder is this node's to change.
+        // A missing file is created only after the other file has shown that this node may use the folder.
         IReadOnlyList<string> present = _disk.ListFiles(_path);
         List<(string Name, IDiskFile File, FileScan Scan)> files = [];
         files.AddRange(s_names.Intersect(present).Select(Open));
@@ -140,8 +141,8 @@ internal sealed class OpenFolder : IDisposable
         }
     }
 
-    /// <summary>Finds a file that was restored in another form. As mere damage, it would leave the node ready without
-    /// its values.</summary>
+    /// <summary>Finds a file that was restored in an unreadable form, such as compressed. If that counted as ordinary
+    /// damage, the node would become ready without its values.</summary>
     private string? FindUnreadable(
         List<(string Name, IDiskFile File, FileScan Scan)> files, IReadOnlyList<string> present) =>
         files.Find(file => file.Scan.IsConverted || (_header is null && file.Scan.HasContent)).Name

@@ -2,9 +2,12 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>What a data folder has, or is to get, of one group. Not thread-safe.</summary>
-/// <remarks>It is no <see cref="ValueTable"/>, which refuses values and drops marks as they come. Here a mark has to
-/// reach the files first, or they could keep its value without it.</remarks>
+/// <summary>One group's entries in a data folder, including the entries that still have to be written. Not
+/// thread-safe.</summary>
+/// <remarks>
+/// A <see cref="ValueTable"/> is unsuitable, because it refuses values and prunes tombstones immediately. Here a
+/// tombstone must be written before it is pruned, or the files could keep the removed value without its tombstone.
+/// </remarks>
 internal sealed class StoredGroup(GroupName name)
 {
     private readonly Dictionary<EntryKey, ValueEntry> _entries = [];
@@ -25,15 +28,15 @@ internal sealed class StoredGroup(GroupName name)
     public bool IsWritten =>
         _unwritten.Count == 0 && _writtenForgotten == _forgotten && IsLineageWritten && !HasOutdatedLines;
 
-    /// <summary>Gets or sets whether the files still have discarded lines of the group. No new one may stand beside
-    /// them: after a crash, its stamp would make them pass for current.</summary>
+    /// <summary>Gets or sets whether the files still contain discarded lines of this group. Until they are gone, no new
+    /// line may be added: after a crash, its stamp would make the discarded lines look current.</summary>
     public bool HasOutdatedLines { get; set; }
 
-    /// <summary>Gets or sets whether the latest copy of the files has all entries.</summary>
+    /// <summary>Gets or sets whether the latest backup of the files contains all entries of this group.</summary>
     public bool IsAside { get; set; }
 
-    /// <summary>Gets or sets the lines that were not discarded, which the files keep while they lose the
-    /// others.</summary>
+    /// <summary>Gets or sets the lines that were not discarded. They are written by the switch that removes the
+    /// discarded lines.</summary>
     public List<StoredLine> Spared { get; set; } = [];
 
     private bool IsLineageWritten => _lineage is null || _lineage.Revision == _writtenRevision;
@@ -77,7 +80,7 @@ internal sealed class StoredGroup(GroupName name)
         }
     }
 
-    /// <summary>Takes a lineage of the files.</summary>
+    /// <summary>Loads a lineage that was read from the files.</summary>
     public void Load(LineageLine line)
     {
         if (line.Revision > _writtenRevision)
@@ -107,7 +110,8 @@ internal sealed class StoredGroup(GroupName name)
 
         if (rest.Count > 0)
         {
-            // They are no whole era. Without any lineage, they would be judged by their stamps alone.
+            // The remaining entries cover no complete era, so their lineage is empty. With a null lineage, only their
+            // stamps would be used to decide whether they are outdated.
             rest._lineage = new LineageLine(name, Revision: 1, ValueLineage.Empty);
             rest.Spared = rest.ToLines(isWhole: true);
         }
@@ -115,9 +119,9 @@ internal sealed class StoredGroup(GroupName name)
         return rest;
     }
 
-    /// <summary>Returns the lines to write, the oldest first: a folder is judged by its newest stamp, so an interrupted
-    /// write must not leave that without the marks before it.</summary>
-    /// <param name="isWhole">Whether to include those that the files have already.</param>
+    /// <summary>Returns the lines to write, oldest first. A folder's age is determined by its newest stamp, so an
+    /// interrupted write must not store that stamp without the earlier tombstones.</summary>
+    /// <param name="isWhole">Whether to include lines that are already written.</param>
     public List<StoredLine> ToLines(bool isWhole)
     {
         IEnumerable<ValueEntry> entries = isWhole ? _entries.Values : _unwritten;
@@ -152,9 +156,9 @@ internal sealed class StoredGroup(GroupName name)
         }
     }
 
-    /// <summary>Drops the oldest marks.</summary>
+    /// <summary>Prunes the oldest tombstones.</summary>
     /// <param name="limit">The number to keep.</param>
-    /// <param name="keepsUnwritten">Whether to stop at a mark that the files lack.</param>
+    /// <param name="keepsUnwritten">Whether to stop at a tombstone that the files lack.</param>
     public void DropMarks(int limit, bool keepsUnwritten)
     {
         while (_marks.Count > limit && _marks.Min is { } oldest && !(keepsUnwritten && _unwritten.Contains(oldest)))

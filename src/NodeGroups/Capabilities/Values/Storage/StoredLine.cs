@@ -2,22 +2,23 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>What a line of a data folder says. docs/internals/wire-format.md describes the format.</summary>
+/// <summary>A parsed line of a data folder. docs/internals/wire-format.md describes the format.</summary>
 internal abstract record StoredLine;
 
-/// <summary>A value or a mark.</summary>
+/// <summary>A line of a data folder that holds a shared value or a tombstone.</summary>
 internal sealed record EntryLine(GroupName Group, ValueEntry Entry) : StoredLine;
 
-/// <summary>A group's <see cref="ValueTable.Forgotten"/>.</summary>
+/// <summary>A line of a data folder that holds the greatest stamp of a group's pruned tombstones.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Stamp">The stamp.</param>
 /// <param name="Later">The whole line if it has unknown fields; otherwise null.</param>
 internal sealed record ForgottenLine(GroupName Group, ulong Stamp, LaterLine? Later = null) : StoredLine;
 
-/// <summary>A group's lineage. The line with the greatest revision counts.</summary>
+/// <summary>A line of a data folder that holds a group's <see cref="ValueLineage"/>. The greatest revision
+/// wins.</summary>
 internal sealed record LineageLine(GroupName Group, ulong Revision, ValueLineage Lineage) : StoredLine;
 
-/// <summary>The first line of a file.</summary>
+/// <summary>The first line of each file in a data folder, which identifies the format and the cluster.</summary>
 /// <param name="Cluster">The cluster's id; null if this version cannot read the file's format.</param>
 /// <param name="Json">The line's JSON, with the fields that this version does not know.</param>
 internal sealed record HeaderLine(string? Cluster, string Json) : StoredLine
@@ -25,10 +26,10 @@ internal sealed record HeaderLine(string? Cluster, string Json) : StoredLine
     public const string Format = "nodegroups-values";
     public const int Version = 1;
 
-    /// <param name="cluster">The cluster's id, which as a name needs no escapes.</param>
+    /// <param name="cluster">The cluster's ID, which is a valid name and so needs no escaping.</param>
     public static HeaderLine Of(string cluster) =>
         new(cluster, $$"""{"format":"{{Format}}","version":{{Version}},"cluster":"{{cluster}}"}""");
 }
 
-/// <summary>A line of a kind that a later version has added. It is kept as it is.</summary>
+/// <summary>A line of a data folder that only a later version understands. It is preserved unchanged.</summary>
 internal sealed record LaterLine(string Json) : StoredLine;

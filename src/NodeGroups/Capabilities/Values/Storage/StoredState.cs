@@ -3,19 +3,22 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>Lines that are written together.</summary>
+/// <summary>The lines that are written to a data folder in one operation.</summary>
 /// <param name="Lines">The lines.</param>
 /// <param name="Groups">The groups with their part of the lines.</param>
-/// <param name="Omitted">The groups that are left out, because the files have outdated lines of them.</param>
+/// <param name="Omitted">The groups that must wait for the next batch, because the files still contain outdated lines
+/// of theirs.</param>
 internal sealed record Batch(
     IReadOnlyList<StoredLine> Lines,
     IReadOnlyList<(StoredGroup Group, List<StoredLine> Lines)> Groups,
     IReadOnlyList<StoredGroup> Omitted);
 
-/// <summary>All that a data folder has, or is to get. Not thread-safe.</summary>
+/// <summary>The in-memory image of a data folder: the entries of all groups, including those that still have to be
+/// written. Not thread-safe.</summary>
 internal sealed class StoredState(StoreLimits limits)
 {
-    /// <summary>How many times as many marks a group keeps in memory while they cannot be written.</summary>
+    /// <summary>The factor by which a group may exceed its tombstone limit while the tombstones cannot be
+    /// written.</summary>
     private const int UnwrittenMarksFactor = 4;
 
     private readonly SortedDictionary<GroupName, StoredGroup> _groups = [];
@@ -24,7 +27,7 @@ internal sealed class StoredState(StoreLimits limits)
 
     public int Count => _groups.Values.Sum(static group => group.Count);
 
-    /// <summary>Gets the size of the lines, without headers, lineages and forgotten stamps.</summary>
+    /// <summary>Gets the size of the lines, excluding headers, lineages and the stamps of pruned tombstones.</summary>
     public long Bytes => _laterBytes + _groups.Values.Sum(static group => group.Bytes);
 
     public int UnwrittenCount => _groups.Values.Sum(static group => group.UnwrittenCount);
@@ -33,7 +36,7 @@ internal sealed class StoredState(StoreLimits limits)
 
     public bool HasOutdatedLines => _groups.Values.Any(static group => group.HasOutdatedLines);
 
-    /// <summary>Takes a line of the files.</summary>
+    /// <summary>Loads a line that was read from the files.</summary>
     public void Load(StoredLine line)
     {
         if (line is EntryLine entry)
@@ -59,7 +62,7 @@ internal sealed class StoredState(StoreLimits limits)
     public StoredValues Read(GroupName group) =>
         _groups.GetValueOrDefault(group)?.Read() ?? new StoredValues([], Newest: 0, Forgotten: 0);
 
-    /// <summary>Takes entries that the files are to get.</summary>
+    /// <summary>Adds entries that have to be written.</summary>
     public void Add(GroupName name, IReadOnlyList<ValueEntry> entries, ulong forgotten, ValueLineage? lineage)
     {
         if (entries.Count == 0 && forgotten == 0 && !_groups.ContainsKey(name))
@@ -83,7 +86,7 @@ internal sealed class StoredState(StoreLimits limits)
     }
 
     /// <summary>Drops a group's entries up to a stamp.</summary>
-    /// <returns>Whether there were some that no copy of the files has.</returns>
+    /// <returns>Whether the files must be backed up first.</returns>
     public bool Discard(GroupName name, ulong upTo)
     {
         bool needsCopy = _groups.GetValueOrDefault(name) is { IsAside: false };
@@ -91,7 +94,7 @@ internal sealed class StoredState(StoreLimits limits)
         return needsCopy;
     }
 
-    /// <summary>Records that the files will be copied before they change, so that one copy serves for many outdated
+    /// <summary>Records that the files will be backed up before they change, so that one backup serves several outdated
     /// groups.</summary>
     public void OnCopying()
     {
@@ -128,7 +131,7 @@ internal sealed class StoredState(StoreLimits limits)
             group.Spared = [];
         }
 
-        // Only now does one file have both the marks and their values, so that a switch drops them together.
+        // Prune only now that one file has both the tombstones and their values, so that a switch drops them together.
         foreach (StoredGroup group in _groups.Values)
         {
             group.DropMarks(limits.Marks, keepsUnwritten: true);

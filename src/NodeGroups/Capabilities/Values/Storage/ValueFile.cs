@@ -2,33 +2,35 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Storage;
 
-/// <summary>One of the two files of a data folder. It knows how many of its bytes count, so that nothing is ever
-/// written behind the remains of a failed write. Not thread-safe.</summary>
+/// <summary>One of the two append-only files of a data folder. It tracks its valid length, so that nothing is appended
+/// after the remains of a failed write. Not thread-safe.</summary>
 /// <param name="file">The file, which the caller disposes.</param>
-/// <param name="scan">What it had at the start.</param>
-/// <param name="header">The line with which it starts after it was emptied.</param>
+/// <param name="scan">The result of reading the file when it was opened.</param>
+/// <param name="header">The first line to write to an empty file.</param>
 internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header)
 {
     private const int ChunkBytes = 1024 * 1024;
 
     private bool _lacksLineFeed = scan.LacksLineFeed;
 
-    // Also at the start: truncating flushes what a killed process may have left in the system's cache.
+    // Initially true, because truncating flushes data that a killed process may have left in the OS cache.
     private bool _needsTruncation = true;
 
-    /// <summary>Gets the number of bytes that count.</summary>
+    /// <summary>Gets the number of valid bytes.</summary>
     public long Length { get; private set; } = scan.Length;
 
-    /// <summary>Gets whether more than a header counts.</summary>
+    /// <summary>Gets whether the valid bytes contain more than a header.</summary>
     public bool HasContent { get; private set; } = scan.HasContent;
 
-    /// <summary>Gets whether another program has deleted, replaced or resized the file. It is of no use then.</summary>
+    /// <summary>Gets whether another program has deleted, replaced or resized the file, which makes it
+    /// unusable.</summary>
     public bool IsDisturbed { get; private set; }
 
-    /// <summary>Adds lines, all or none. Even without any, the file ends with a whole line afterwards.</summary>
+    /// <summary>Appends all lines or none. Afterwards the file ends with a complete line, even if the list is
+    /// empty.</summary>
     public async Task AppendAsync(IReadOnlyList<StoredLine> lines)
     {
-        // A write behind the end of a shortened file would give it the expected size.
+        // Check first, because writing past the end of a shortened file would restore the expected size.
         ThrowIfDisturbed(_needsTruncation ? file.Length < Length : file.Length != Length);
         await TruncateAsync().ConfigureAwait(false);
         try
@@ -39,7 +41,7 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
         }
         catch
         {
-            // At once, since the remains may fill the disk. If this fails, too, the next write does it.
+            // Truncate at once, because the partial write may fill the disk. If this fails too, the next write retries.
             _needsTruncation = true;
             await TruncateAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
@@ -48,7 +50,7 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
         ThrowIfDisturbed(file.FindLengthAtPath() != Length);
     }
 
-    /// <summary>Leaves only a header. Even if this fails, the old lines no longer count.</summary>
+    /// <summary>Truncates the file to a header. Even if this fails, the old lines no longer count as valid.</summary>
     public Task EmptyAsync()
     {
         (Length, HasContent, _lacksLineFeed, _needsTruncation) = (0, false, false, true);
