@@ -1,22 +1,23 @@
 namespace NodeGroups.Values;
 
-/// <summary>Gets a joining node all entries of its group.</summary>
+/// <summary>Fetches the initial copy of a group's shared values for a joining node.</summary>
 /// <remarks>
-/// Only a complete member ends the search: two nodes that join together would believe each other's empty copies. If no
-/// member is complete, as after a restart of all, one founds the group from the entries of all. It is the one with the
-/// newest data folder, which can tell whether the others are outdated, and then the one with the smallest id.
+/// Two nodes that join together must not accept each other's empty copies, so only a member with a complete copy ends
+/// the search. If there is no such member, as after a restart of all nodes, one node <i>founds</i> the group by merging
+/// the entries of all members. The founder is the node with the newest data folder, because it can tell whether the
+/// other folders are outdated. The smallest ID breaks a tie.
 /// </remarks>
 internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {
-    /// <summary>The members that a node queries in a round if it cannot be the founder. Without a limit, many that join
+    /// <summary>How many members a node queries per round if it cannot be the founder. Without a limit, nodes that join
     /// at once would each query all others.</summary>
     private const int QueryLimit = 8;
 
     private static readonly TimeSpan s_firstPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The pause that the rounds must have reached before one founds the group. Nodes that start together can
-    /// be each other's seed nodes, and see the members that were there only a moment later.</summary>
+    /// <summary>The backoff delay that must be reached before a node founds the group with other members. Nodes that
+    /// start together can be each other's seed nodes, and discover the existing members only a moment later.</summary>
     private static readonly TimeSpan s_foundingPause = TimeSpan.FromMilliseconds(300);
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -28,7 +29,7 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
             pause = 2 * pause < s_longestPause ? 2 * pause : s_longestPause;
         }
 
-        // The views show the members' tags only after the loop has taken them.
+        // Wait until the node's loop has applied the members' tags to the views.
         if (!copy.IsEmpty)
         {
             peers.Context.Runtime.CatchUp();
@@ -65,7 +66,7 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
                     mayFound &= pause >= s_foundingPause && Outranks(member, reply.NewestStored);
                     break;
                 default:
-                    // A silent member may have everything. It has to answer, or to leave the view.
+                    // An unresponsive member may have a complete copy. It must respond or leave the view first.
                     mayFound &= !peers.KeepsValues(member);
                     break;
             }

@@ -1,11 +1,16 @@
 namespace NodeGroups.Values;
 
-/// <summary>One comparison of this node's entries with another member's, in which each gets what it lacks.</summary>
-/// <remarks>The member lists its entries in the buckets whose sums differ, a page at a time. This node fetches the
-/// newer ones of each page, and sends its own newer ones of the same range of keys.</remarks>
+/// <summary>One anti-entropy exchange of shared values with another member, in which each side receives the entries
+/// that it lacks.</summary>
+/// <remarks>
+/// Keys are hashed into 64 buckets, and this node sends a checksum of each. The member lists its entries in the buckets
+/// that differ, a page at a time. For each page, this node sends its own newer entries in that key range, and fetches
+/// the member's newer entries.
+/// </remarks>
 internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueIntake intake, Member member)
 {
-    /// <summary>Far more entries than any member has, so that a wrong one cannot keep a comparison going.</summary>
+    /// <summary>Far more entries than any member has. The limit keeps a faulty member from prolonging a comparison
+    /// forever.</summary>
     private const int SummaryLimit = 1 << 18;
 
     private static readonly CallOptions s_patientOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
@@ -18,18 +23,18 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     /// <summary>Gets whether either side has taken an entry.</summary>
     public bool HasChanged { get; private set; }
 
-    /// <summary>Gets whether the member has kept all that it was sent.</summary>
+    /// <summary>Gets whether the member has kept all entries that it was sent, and is not leaving.</summary>
     public bool IsKept { get; private set; } = true;
 
-    /// <summary>Compares.</summary>
-    /// <param name="purpose">Why.</param>
-    /// <param name="forgotten">The greatest stamp of a dropped mark that other members have reported.</param>
+    /// <summary>Runs the comparison.</summary>
+    /// <param name="purpose">The reason for the comparison.</param>
+    /// <param name="forgotten">The greatest stamp of a pruned tombstone that other members have reported.</param>
     /// <param name="witness">The lineage of the member that has reported it.</param>
     /// <returns>The member's last reply; null if it has failed to answer.</returns>
     public async Task<CompareReply?> RunAsync(
         ComparisonPurpose purpose, ulong forgotten = 0, ValueLineage? witness = null)
     {
-        // As they are at the first page: entries that come to either side later may be passed over.
+        // Both lineages are captured at the first page, because entries that arrive later may be skipped.
         ValueLineage own = ValueLineage.Empty;
         ValueLineage? theirs = null;
         EntryKey? after = null;
@@ -48,7 +53,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
 
             if (purpose == ComparisonPurpose.FirstCopy && copy.AdmitStored(page.Forgotten, page.Lineage))
             {
-                // The page answers sums without the stored entries.
+                // The checksums did not include the stored entries, so request the page again.
                 continue;
             }
 
@@ -77,7 +82,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         return null;
     }
 
-    /// <summary>Gives each side that has got all the other's entries its lineage, too.</summary>
+    /// <summary>Gives each side the other's lineage, if that side has received all the other's entries.</summary>
     private async Task<bool> FinishAsync(ComparisonPurpose purpose, ValueLineage own, ValueLineage? theirs)
     {
         bool isHandOver = purpose == ComparisonPurpose.HandOver;
@@ -90,12 +95,14 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
             }
         }
 
-        // A member of 0.1.1443 takes a hand-over although it leaves. Only its reply to a merge tells whether it stays.
+        // A member of version 0.1.1443 accepts a hand-over even while leaving. Only its reply to a merge shows whether
+        // it stays.
         bool needsMerge = IsKept && (isHandOver || theirs?.Merge(own) != theirs);
         return !needsMerge || await SendAsync(new MergeRequest(copy.Group, [], Lineage: own)).ConfigureAwait(false);
     }
 
-    /// <summary>A hand-over's request may stand behind the entries that the member fetches.</summary>
+    /// <summary>A hand-over needs a longer timeout, because its request may be queued behind entries that the member is
+    /// fetching.</summary>
     private CallOptions PageOptionsFor(ComparisonPurpose purpose) =>
         purpose == ComparisonPurpose.HandOver ? s_patientOptions : peers.Partners.QueryOptions;
 

@@ -2,8 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Gossips this node's writes in a group. While one message waits for slow members, later writes gather, and
-/// only the last of each key is sent. Thread-safe.</summary>
+/// <summary>Gossips this node's writes of a group's shared values. While a message waits for slow members, later writes
+/// are coalesced, so only the last write of each key is sent. Thread-safe.</summary>
 internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
 {
     private readonly Lock _lock = new();
@@ -65,7 +65,7 @@ internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
 
     private async Task SendAsync(List<ValueEntry> entries)
     {
-        // A node that is alone compares with the first member that it sees.
+        // A node that is alone need not gossip, because it compares entries with the first member that appears.
         bool isAlone = peers.Group.View.Members.Count < 2
             && !peers.Context.Groups.Running.View.Members.Any(static member => member.IsDraining);
         if (isAlone || peers.Context.Node.Groups.Find(copy.Group) is not { } group)

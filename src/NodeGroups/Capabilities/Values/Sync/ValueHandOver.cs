@@ -2,12 +2,12 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Gives the entries of a node that leaves a group to a member that stays: the last one that was complete may
-/// be replaced by a node that has only just joined.</summary>
-/// <remarks>One member is tried at a time. Another follows if it leaves, too, or is slow to answer.</remarks>
+/// <summary>Hands a leaving node's shared values over to a member that stays in the group.</summary>
+/// <remarks>The leaving node may have the last complete copy, for example if its replacement has only just joined. It
+/// tries one member at a time, and moves on if that member is also leaving or is slow to respond.</remarks>
 internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {
-    /// <summary>Without a limit, each node of a large cluster that stops would connect to all others.</summary>
+    /// <summary>Without a limit, each node would connect to all others when a large cluster shuts down.</summary>
     private const int MemberLimit = 64;
 
     private static readonly TimeSpan s_answerTime = TimeSpan.FromMilliseconds(250);
@@ -49,7 +49,8 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
                 running.Remove(ended);
                 if (ended.IsConfirmed is null && time.GetElapsedTime(ended.Started) >= limit)
                 {
-                    // A call has timed out on a full link. The next attempt continues where this one has ended.
+                    // A call timed out on a saturated link. Allow another attempt, which sends only the remaining
+                    // entries.
                     _attempts.Remove(ended.Member);
                 }
             }
@@ -61,7 +62,8 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
         }
     }
 
-    /// <summary>Logs that no member has confirmed. That is a warning unless the whole cluster seems to stop.</summary>
+    /// <summary>Logs that no member acknowledged the hand-over. This is a warning unless the whole cluster seems to be
+    /// shutting down.</summary>
     public void ReportLoss()
     {
         int count = copy.Read(static table => table.ValueCount);
@@ -99,7 +101,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
 
     private sealed record Attempt(NodeId Member, long Started, ValueComparison Comparison, Task<CompareReply?> Reply)
     {
-        /// <summary>Gets whether the member has the entries and stays; null without its answer.</summary>
+        /// <summary>Gets whether the member has the entries and stays; null if it has not responded.</summary>
         public bool? IsConfirmed => Reply is { IsCompletedSuccessfully: true, Result: { } reply }
             ? reply.Answer == ComparisonAnswer.Compared && Comparison.IsKept
             : null;

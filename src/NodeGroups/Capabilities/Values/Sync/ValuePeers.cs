@@ -3,17 +3,19 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>The other members of a group that keep values, and the calls to them. Thread-safe.</summary>
+/// <summary>Selects and calls the other members of a group to exchange shared values. It skips members whose version
+/// does not support them. Thread-safe.</summary>
 internal sealed class ValuePeers(NodeContext context, GroupState group, ValueReport report)
 {
     private const int BatchLimit = 64 * 1024;
 
-    /// <summary>The longest time between two steps of a copy, which is the limit of a call with entries.</summary>
+    /// <summary>The longest gap between two steps of a transfer. It equals the timeout of a call that carries
+    /// entries.</summary>
     private static readonly TimeSpan s_copyStep = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
 
-    /// <summary>The members whose version keeps no values.</summary>
+    /// <summary>The members whose version does not support shared values.</summary>
     private readonly HashSet<NodeId> _older = [];
     private long? _copiedAt;
 
@@ -23,11 +25,11 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
 
     public GroupPartners Partners { get; } = new(context, group);
 
-    /// <summary>Gets the room for a list of entries or summaries in a message.</summary>
+    /// <summary>Gets the maximum size of the list of entries or summaries in a message.</summary>
     public int BatchBytes => Math.Min(BatchLimit, context.Runtime.PayloadLimit - EntryWire.MessageBytes);
 
-    /// <summary>Gets whether entries are being copied to or from a member. No fixed time suits every size and link, so
-    /// a start and a stop wait for as long as this holds.</summary>
+    /// <summary>Gets whether entries are being transferred to or from a member. No fixed timeout suits every size and
+    /// link, so startup and shutdown wait longer while this is true.</summary>
     public bool IsCopying
     {
         get
@@ -39,7 +41,7 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         }
     }
 
-    /// <summary>Records a step of a copy.</summary>
+    /// <summary>Records that a transfer has made progress.</summary>
     public void OnCopying()
     {
         lock (_lock)

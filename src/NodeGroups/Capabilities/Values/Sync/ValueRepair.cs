@@ -3,13 +3,13 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Decides when a complete member compares its entries, and with whom, to repair what gossip has
-/// missed.</summary>
+/// <summary>Schedules anti-entropy for shared values: it decides when and with whom this node compares its entries, to
+/// repair writes that gossip missed.</summary>
 /// <remarks>
-/// A member with entries compares every 10 seconds, and sooner while comparisons find differences. Members that have
-/// come into view are compared first, because they may come from the other side of a cut. A member without entries
-/// compares only with those, so that a group without values sends nothing at rest. In a large group, only neighbours
-/// count, so that comparisons open no connections.
+/// A node with entries compares every 10 seconds, and sooner while it finds differences. Members that have just
+/// appeared come first, because they may be from the other side of a partition. A node without entries compares only
+/// with such members, so an idle group without values sends nothing. In a large group, only neighbours are chosen, so
+/// that comparisons open no connections.
 /// </remarks>
 internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {
@@ -18,32 +18,33 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
     private static readonly TimeSpan s_shortestPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long each member of the group adds to the time over which all spread their comparisons with one
-    /// that has returned.</summary>
+    /// <summary>The maximum jitter per member of the group, so that the members do not all compare with a returning
+    /// member at once.</summary>
     private static readonly TimeSpan s_spreadPerMember = TimeSpan.FromMilliseconds(5);
 
     private readonly NodeContext _context = peers.Context;
     private readonly LoopLock _lock = new();
 
-    /// <summary>One member of each of the last changes that brought some, the latest last.</summary>
+    /// <summary>One random member from each recent view change that added members, oldest first.</summary>
     private readonly List<Member> _arrivals = [];
     private TaskCompletionSource _reunited = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Whether the last comparison failed.</summary>
     private bool _hasFailed;
 
-    /// <summary>Gets the shortest time between comparisons, whose cost grows with the members' tags.</summary>
+    /// <summary>Gets the shortest interval between comparisons. It grows with the group, because the members' tags are
+    /// compared too.</summary>
     private TimeSpan ShortestPause =>
         TimeSpan.Max(s_shortestPause, peers.Group.View.Members.Count * s_spreadPerMember);
 
-    /// <summary>Follows the group's view. The node's loop calls it.</summary>
+    /// <summary>Records members that joined or returned. The node's loop calls it.</summary>
     public void OnViewChanged(GroupViewChange change, IReadOnlyList<Member> returned)
     {
         using (_lock.EnterScope())
         {
             IReadOnlyList<Member> arrived = returned.Count > 0 ? returned : change.Joined;
 
-            // A node that was alone took itself for the first of its group, and the others may do so, too.
+            // A node that was alone has founded the group itself, as the others may have, so treat this like a healed
+            // partition.
             bool isReunion = returned.Count > 0 || change.Current.Members.Count == change.Joined.Count + 1;
             arrived = isReunion ? [.. arrived.Intersect(peers.Partners.FindNeighbours(change.Current))] : arrived;
             if (arrived.Count == 0)

@@ -2,32 +2,35 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Answers the other members of a group. Thread-safe.</summary>
+/// <summary>Handles other members' requests to merge, compare and fetch a group's shared values. Thread-safe.</summary>
 internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {
     private const int JoiningLimit = 4;
     private const int EntriesBytes = 256 * 1024;
 
-    /// <summary>The time after which a joining node that requests no page loses its place.</summary>
+    /// <summary>The time after which a joining node that requests no page loses its slot.</summary>
     private static readonly TimeSpan s_idleLimit = TimeSpan.FromSeconds(2);
 
     private readonly NodeContext _context = peers.Context;
     private readonly Lock _lock = new();
 
-    /// <summary>The timestamp of the last request of each node that takes its first copy here.</summary>
+    /// <summary>The timestamp of the last request from each node that is fetching its first copy from this
+    /// node.</summary>
     private Dictionary<NodeId, long>? _joining;
     private volatile bool _isLeaving;
 
     private bool Stays => !_isLeaving && !_context.IsStopping;
 
-    /// <summary>Confirms nothing from now on, because this copy will be gone.</summary>
+    /// <summary>Sets whether this node is leaving the group. A leaving node does not acknowledge entries as
+    /// kept.</summary>
     public void OnLeaving(bool isLeaving) => _isLeaving = isLeaving;
 
     public async ValueTask<MergeReply> MergeAsync(MergeRequest request, bool isGossip)
     {
         if (!copy.HasFirstCopy)
         {
-            // The last minute's writes come by gossip, and on a slow link the first copy stands behind them.
+            // The last minute's writes arrive by gossip. On a slow link the first copy is queued behind them, so they
+            // count as progress.
             peers.OnCopying();
         }
 
@@ -39,7 +42,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
 
         bool isStored = !isGossip && counts.Refused == 0 && await copy.FlushAsync().ConfigureAwait(false);
 
-        // Read after the merge: what came before the node began to leave is part of its hand-over.
+        // Check after the merge: entries that arrived before the node started leaving are included in its hand-over.
         bool isKept = counts.Refused == 0 && Stays;
         return new MergeReply(isKept, isStored, HasChanged: counts.Taken > 0);
     }
@@ -51,7 +54,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
             return Decline(ComparisonAnswer.Incomplete);
         }
 
-        // A caller of 0.1.1443 takes equal copies for a confirmation.
+        // A caller of version 0.1.1443 would treat equal copies as an acknowledgement.
         if (request.Purpose == ComparisonPurpose.HandOver && !Stays)
         {
             return Decline(ComparisonAnswer.Busy);
@@ -120,8 +123,8 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
     private CompareReply Decline(ComparisonAnswer answer) => new(
         answer, copy.NewestStored, copy.Forgotten, Buckets: 0, Summaries: [], HasMore: false, copy.LineageWithStored);
 
-    /// <summary>Limits the first copies at a time. Each one that ends is another source for the nodes that
-    /// wait.</summary>
+    /// <summary>Limits how many joining nodes fetch their first copy at once. Each node that finishes becomes another
+    /// source for the waiting nodes.</summary>
     private bool TakePlace(NodeId caller, bool isFirstPage)
     {
         TimeProvider time = _context.Options.TimeProvider;

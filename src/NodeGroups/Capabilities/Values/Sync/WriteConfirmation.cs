@@ -2,14 +2,18 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>How safe a write is, and how safe it could have been.</summary>
-/// <param name="Result">What was confirmed.</param>
-/// <param name="Possible">What the members in view could have confirmed.</param>
+/// <summary>Whether a write of a shared value was replicated and stored, and whether it could have been.</summary>
+/// <param name="Result">What was acknowledged.</param>
+/// <param name="Possible">What the current members could have acknowledged.</param>
 internal readonly record struct WriteOutcome(WriteResult Result, WriteResult Possible);
 
-/// <summary>Waits until another member has a write of this node, and a disk.</summary>
-/// <remarks>One member is called at a time. Another follows if it fails or is slow, or if it cannot store the write and
-/// neither can this node. Those in other zones come first, and only the last try turns to this node's own.</remarks>
+/// <summary>Waits up to two seconds until a local write of a shared value has reached another member and a data
+/// folder.</summary>
+/// <remarks>
+/// One member is called at a time. The next member is called if the call fails or is slow, or if the write still needs
+/// a data folder. Members in other zones come first. While such a call is pending, only the last attempt falls back to
+/// this node's zone.
+/// </remarks>
 internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueEntry entry)
 {
     private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(2);
@@ -64,8 +68,8 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
 
     private static bool IsLikelyToStore(Member member) => Stores(member) && member.Status == MemberStatus.Alive;
 
-    /// <summary>Finds the members whose copy would outlast this node's zone, and may come in time. A single slow one is
-    /// passed over as sick. If several are slow and none is prompt, the link to them is full.</summary>
+    /// <summary>Finds the members in other zones that may respond in time. Slow members are skipped, unless there are
+    /// several and all are slow, which indicates a saturated link rather than a faulty member.</summary>
     private List<Member> FindInOtherZones(List<Member> members)
     {
         List<Member> far = members.FindAll(member =>
@@ -84,7 +88,8 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
         return _attempts.Exists(static attempt => attempt.IsFar) ? unasked.Find(_far.Contains) : unasked.FirstOrDefault();
     }
 
-    /// <summary>Calls a member that can give what no running attempt will, or what they are late with.</summary>
+    /// <summary>Calls another member if the write still needs a replica or a data folder, and the pending attempts
+    /// cannot provide it or are late.</summary>
     private void CallNext(List<Member> unasked, bool isLate, bool isLastTry)
     {
         bool lacksCopy = !_isCopied && (isLate || !_attempts.Exists(static attempt => attempt.CanCopy));
@@ -98,7 +103,7 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
         }
     }
 
-    /// <summary>Takes the replies that have come, and abandons the attempts that can add nothing.</summary>
+    /// <summary>Processes the completed attempts, and abandons the attempts that are no longer needed.</summary>
     private async Task CollectAsync()
     {
         foreach (Attempt ended in _attempts.FindAll(static attempt => attempt.Reply.IsCompleted))
@@ -114,7 +119,7 @@ internal sealed class WriteConfirmation(ValuePeers peers, ValueCopy copy, ValueE
 
     private async Task<MergeReply?> StoreHereAsync()
     {
-        // The store takes a group's entries only when the first copy has shown that its own are not outdated.
+        // The store accepts a group's entries only after the first copy has shown which stored entries are outdated.
         await copy.Settled.ConfigureAwait(false);
         return new MergeReply(IsKept: false, await copy.FlushAsync().ConfigureAwait(false), HasChanged: false);
     }
