@@ -3,16 +3,16 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Finds out for a tool what one write of a shared setting does: from this node's application, or else from
-/// that of a member that shares the section.</summary>
+/// <summary>Determines, for a tool, the effect of one write of a shared setting. It queries this node's application, or
+/// another member that shares the section.</summary>
 internal sealed class SettingInquiry(NodeContext context, GroupValues all, ValueEdit edit)
 {
     private readonly ISettingJudge? _own = all.Copy.Report.Settings;
     private Member? _other;
     private SettingEffect? _preview;
 
-    /// <summary>Gets the limit of the search, the preview and the outcome, since an application can hang. All three
-    /// fit the seven seconds that a tool waits by default.</summary>
+    /// <summary>Gets the timeout of each step (finding a member, previewing, and getting the outcome), because an
+    /// application can hang. All three fit within a tool's default timeout of seven seconds.</summary>
     public static TimeSpan StepTimeout { get; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Gets the name of the member whose application answers; null if none was found.</summary>
@@ -30,7 +30,8 @@ internal sealed class SettingInquiry(NodeContext context, GroupValues all, Value
         return _preview;
     }
 
-    /// <summary>Returns what the write has done, which was made after <see cref="PreviewAsync"/>.</summary>
+    /// <summary>Returns the actual effect of the write. Call it after <see cref="PreviewAsync"/> and the
+    /// write.</summary>
     public async Task<SettingEffect> ConcludeAsync(CancellationToken cancellationToken)
     {
         if (Member is null)
@@ -42,7 +43,7 @@ internal sealed class SettingInquiry(NodeContext context, GroupValues all, Value
         SettingEffect outcome = await TryAsync(QueryOutcomeAsync, cancellationToken).ConfigureAwait(false)
             ?? new SettingEffect("The application has not applied the change yet. See its log.", [], [], 0, Member);
 
-        // A listener or another write can have made the preview untrue.
+        // A change listener or another write may have invalidated the preview.
         return _preview is not null && _preview.Problem == outcome.Problem ? _preview
             : outcome.Problem is null ? outcome with { Warnings = ["The change applies, but its effect is not known."] }
             : outcome;
@@ -60,7 +61,7 @@ internal sealed class SettingInquiry(NodeContext context, GroupValues all, Value
             return new SettingEffect(problem, [], []);
         }
 
-        // The query could overtake the gossip of the write.
+        // Send the write directly, because the query could overtake its gossip.
         if (all.Copy.Find(new EntryKey(edit.Map, edit.Key)) is { } entry)
         {
             await CallAsync(ValueMethods.Merge, new MergeRequest(edit.Group, [entry]), cancellationToken)
@@ -88,12 +89,12 @@ internal sealed class SettingInquiry(NodeContext context, GroupValues all, Value
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)
         {
-            // Whatever is wrong with the application must not keep out the write that may mend it.
+            // A faulty application must not block the write that may fix it.
             return null;
         }
     }
 
-    /// <summary>Omits the paths if a reply with them might not fit a small frame.</summary>
+    /// <summary>Omits the paths if they would fill more than half a frame.</summary>
     private SettingEffect Fit(SettingEffect effect) =>
         JsonSerializer.SerializeToUtf8Bytes(effect, ValueToolJson.Default.SettingEffect).Length
             <= context.Runtime.PayloadLimit / 2

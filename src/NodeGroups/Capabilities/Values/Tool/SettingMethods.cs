@@ -3,8 +3,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The methods by which a node queries another's application about shared settings, on behalf of a tool.
-/// Nodes of 0.1.1443 or older do not have them.</summary>
+/// <summary>The RPC methods by which a node queries another member's application about shared settings, on behalf of a
+/// tool. Versions up to 0.1.1443 lack them.</summary>
 internal static class SettingMethods
 {
     /// <summary>Gets the method for <see cref="ISettingJudge.Summarize"/>. Its argument says whether the refusals are
@@ -19,13 +19,13 @@ internal static class SettingMethods
         static () => ValueToolJson.Default.ValueEdit,
         static () => ValueToolJson.Default.SettingEffect);
 
-    /// <summary>Gets the method that takes a key, and replies with only the problem of its present entry.</summary>
+    /// <summary>Gets the method that returns only why a key's current entry does not apply.</summary>
     public static RpcMethod<string, SettingEffect> Explain { get; } = RpcMethod.Create(
         "nodegroups.values.settings.explain",
         static () => ValueToolJson.Default.String,
         static () => ValueToolJson.Default.SettingEffect);
 
-    /// <summary>Offers an application's judgement. A node that shares no sections does not have the methods.</summary>
+    /// <summary>Registers the handlers. A node that shares no sections does not serve these methods.</summary>
     public static void Register(NodeContext context, ValueReport report, ISettingJudge judge)
     {
         HandlerTable handlers = context.Dispatcher.Handlers;

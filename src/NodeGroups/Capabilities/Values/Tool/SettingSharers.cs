@@ -2,7 +2,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Finds the members whose applications share settings, so that a tool can use any node.</summary>
+/// <summary>Finds the members that apply a shared setting, so that a tool can validate settings through any node, even
+/// a node that applies none.</summary>
 internal sealed class SettingSharers(NodeContext context, GroupValues all)
 {
     /// <summary>The most members that are queried: in a large cluster, each may need a new connection.</summary>
@@ -32,7 +33,8 @@ internal sealed class SettingSharers(NodeContext context, GroupValues all)
         return null;
     }
 
-    /// <summary>Returns a sentence for each refused write. It needs one application's answer for each key.</summary>
+    /// <summary>Returns the reason for each rejected write. It queries members until every key is covered by one
+    /// application.</summary>
     public async Task<Dictionary<(string Key, DateTimeOffset Time), string>> FindRefusalsAsync()
     {
         Dictionary<(string, DateTimeOffset), string> refusals = [];
@@ -68,7 +70,8 @@ internal sealed class SettingSharers(NodeContext context, GroupValues all)
         }
     }
 
-    /// <summary>Returns the answers as they arrive, so that a silent member delays only a search in vain.</summary>
+    /// <summary>Yields the responses as they arrive, so that an unresponsive member delays only a search that finds
+    /// nothing.</summary>
     private async IAsyncEnumerable<(Member, SettingSummary)> QueryAsync(bool wantsRefusals)
     {
         Member[] members =

@@ -2,7 +2,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Reads a node's copy of a group in pages that fit a reply.</summary>
+/// <summary>Lists a group's maps or shared values for a tool, in pages that each fit a reply.</summary>
 internal static class ValuePages
 {
     private const int PageLimit = 256 * 1024;
@@ -10,7 +10,7 @@ internal static class ValuePages
     /// <summary>The most bytes that JSON needs for a character.</summary>
     private const int EscapedBytes = 6;
 
-    /// <summary>The most bytes of an item, or of the page around the items, besides texts and values.</summary>
+    /// <summary>The maximum JSON overhead of an item or a page, excluding strings and values.</summary>
     private const int FieldBytes = 160;
 
     /// <exception cref="ArgumentException">The map's name is not valid or is reserved, or a key has no
@@ -18,7 +18,7 @@ internal static class ValuePages
     public static ValuePage Read(
         NodeContext context, ValueCopy copy, ValueQuery query, Func<ValueEntry, string?>? findRefusal = null)
     {
-        // Read first: a copy that becomes complete meanwhile must not vouch for what was read before.
+        // Read this first: if the copy becomes complete meanwhile, the page may still lack entries.
         bool isComplete = copy.IsComplete;
         int room = Math.Min(PageLimit, context.Runtime.PayloadLimit)
             - FieldBytes - (EscapedBytes * (context.Name.Length + ValueLimits.KeyBytes));
@@ -56,7 +56,7 @@ internal static class ValuePages
     private static int SizeOf(ListedValue listed) => FieldBytes + (listed.Value.Length * 4 / 3)
         + (EscapedBytes * (listed.Key.Length + listed.WriterName.Length + (listed.Refusal?.Length ?? 0)));
 
-    /// <summary>Returns the first items that fit. They are at least one, so that a reader always advances.</summary>
+    /// <summary>Returns the first items that fit, and at least one, so that the reader always advances.</summary>
     private static (T[] Items, bool HasMore) Take<T>(IEnumerable<T> items, Func<T, int> sizeOf, int room)
     {
         List<T> taken = [];

@@ -3,9 +3,9 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Source-generated JSON metadata of the reads and writes of shared values by tools.</summary>
-/// <remarks>It has no generated writers, because those write a null array of bytes, a removal, as an empty
-/// one.</remarks>
+/// <summary>Source-generated JSON metadata for the requests by which tools read and write shared values.</summary>
+/// <remarks>Generated writers are disabled, because they write a null byte array, which means a removal, as an empty
+/// array.</remarks>
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

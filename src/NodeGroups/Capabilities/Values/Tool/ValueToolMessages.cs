@@ -3,14 +3,14 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A request for a page of a group's maps, or of the values of one map.</summary>
+/// <summary>A tool's request for a page of a group's maps, or of the shared values in one map.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Map">The map; null for the list of maps.</param>
 /// <param name="Key">The only key that is wanted of the map; null for all.</param>
 /// <param name="After">The <see cref="ValuePage.Next"/> of the previous page; null for the first.</param>
 internal sealed record ValueQuery(GroupName Group, string? Map = null, string? Key = null, string? After = null);
 
-/// <summary>The reply to a <see cref="ValueQuery"/>.</summary>
+/// <summary>One page of maps or shared values, in reply to a tool's <see cref="ValueQuery"/>.</summary>
 /// <param name="Member">The name of the member whose copy was read.</param>
 /// <param name="IsComplete">Whether that copy is complete. If not, values may be missing or old.</param>
 /// <param name="Maps">The maps that have values, in ordinal order; empty if the query names one.</param>
@@ -19,13 +19,13 @@ internal sealed record ValueQuery(GroupName Group, string? Map = null, string? K
 internal sealed record ValuePage(
     string Member, bool IsComplete, ListedMap[] Maps, ListedValue[] Entries, string? Next);
 
-/// <summary>A map in a <see cref="ValuePage"/>.</summary>
-/// <param name="Map">Its name.</param>
+/// <summary>The name and size of one map of shared values, as listed for a tool.</summary>
+/// <param name="Map">The map's name.</param>
 /// <param name="Count">The number of its values.</param>
 /// <param name="Bytes">The size of its keys and values.</param>
 internal sealed record ListedMap(string Map, int Count, long Bytes);
 
-/// <summary>A value in a <see cref="ValuePage"/>.</summary>
+/// <summary>One shared value with its time and writer, as listed for a tool.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Value">Its JSON as it was written.</param>
 /// <param name="Time">The time of its stamp.</param>
@@ -40,29 +40,27 @@ internal sealed record ListedValue(
     string WriterName,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] string? Refusal = null);
 
-/// <summary>A request to set or remove one value.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Map">The map.</param>
-/// <param name="Key">The key.</param>
-/// <param name="Value">The value's JSON; null for a removal.</param>
+/// <summary>A tool's request to set or remove one shared value. A null value means removal.</summary>
 internal sealed record ValueEdit(GroupName Group, string Map, string Key, byte[]? Value)
 {
     public bool IsWithinLimits() => new EntryKey(Map, Key).IsValid && Value is not { Length: > ValueLimits.ValueBytes };
 }
 
-/// <summary>The reply to a <see cref="ValueEdit"/>, which has taken effect.</summary>
+/// <summary>The reply to a tool after a node has set or removed a shared value.</summary>
 /// <param name="Member">The name of the member that made the write.</param>
-/// <param name="IsComplete">Whether its copy was complete. If not, a value that it had not seen may win.</param>
+/// <param name="IsComplete">Whether the member's copy was complete. If not, a value that it had not seen may
+/// win.</param>
 /// <param name="HadValue">Whether the key had a value there.</param>
-/// <param name="IsCopied">Whether another member has confirmed the write.</param>
-/// <param name="IsStored">Whether a member has confirmed that it is in its data folder.</param>
+/// <param name="IsCopied">Whether another member acknowledged the write.</param>
+/// <param name="IsStored">Whether a member has stored the write in its data folder.</param>
 /// <param name="CanBeCopied">Whether another member keeps values.</param>
 /// <param name="CanBeStored">Whether a member has a data folder.</param>
-/// <param name="OtherMaps">If this is the map's first value, the group's first other maps; otherwise null.</param>
+/// <param name="OtherMaps">If this is the map's first value, the names of some other maps in the group; otherwise
+/// null.</param>
 /// <param name="HasMoreMaps">Whether there are more than <paramref name="OtherMaps"/>.</param>
-/// <param name="SettingProblem">The problem of <paramref name="Setting"/>, where the command of 0.1.1443 and scripts
-/// look for it.</param>
-/// <param name="Setting">What the write does as a shared setting; null if it is of another map.</param>
+/// <param name="SettingProblem">Repeats the problem of <paramref name="Setting"/> for scripts and the tool of version
+/// 0.1.1443.</param>
+/// <param name="Setting">The write's effect as a shared setting; null for other maps.</param>
 internal sealed record ValueEditReply(
     string Member,
     bool IsComplete,

@@ -12,7 +12,8 @@ internal static class ValueToolMethods
     /// <summary>The most maps that the reply to a write names.</summary>
     private const int NamedMaps = 10;
 
-    /// <summary>Longer than a write waits for its confirmation, and shorter than a tool waits by default.</summary>
+    /// <summary>The timeout is longer than a write's wait for acknowledgement, and shorter than a tool's default
+    /// timeout.</summary>
     private static readonly CallOptions s_forwarding = new() { Timeout = TimeSpan.FromSeconds(4) };
 
     public static RpcMethod<ValueQuery, ValuePage> Read { get; } = RpcMethod.Create(
@@ -25,8 +26,8 @@ internal static class ValueToolMethods
         static () => ValueToolJson.Default.ValueEdit,
         static () => ValueToolJson.Default.ValueEditReply);
 
-    /// <summary>Gets the method that tries a shared setting. It is no option of <see cref="Write"/>, because a node of
-    /// 0.1.1443 would ignore that, and write.</summary>
+    /// <summary>Gets the method for a dry run of a shared setting. It is not an option of <see cref="Write"/>, because
+    /// a node of version 0.1.1443 would ignore the option and write.</summary>
     public static RpcMethod<ValueEdit, SettingEffect> Check { get; } = RpcMethod.Create(
         "nodegroups.values.check",
         static () => ValueToolJson.Default.ValueEdit,
@@ -104,7 +105,7 @@ internal static class ValueToolMethods
         ValuePage? others = isNewMap ? ValuePages.Read(context, values.Copy, new ValueQuery(edit.Group)) : null;
         try
         {
-            // The copy has the write at once, so the application can deal with it while members confirm it.
+            // The local copy has the write at once, so the application can process it while members acknowledge it.
             Task<WriteOutcome> writing = values.WriteAsync(edit.Map, edit.Key, edit.Value, cancellationToken);
             SettingEffect? setting = inquiry is null || writing.IsFaulted
                 ? null
@@ -143,7 +144,7 @@ internal static class ValueToolMethods
         }
     }
 
-    /// <summary>Calls the first member of a group that keeps its values.</summary>
+    /// <summary>Forwards a request to the first member of the group that supports shared values.</summary>
     private static async ValueTask<TReply> ForwardAsync<TRequest, TReply>(
         NodeContext context,
         NodeId caller,
@@ -152,7 +153,7 @@ internal static class ValueToolMethods
         TRequest request,
         CancellationToken cancellationToken)
     {
-        // A member's request is forwarded already. Two nodes with outdated views would pass it back and forth.
+        // A request from a member was already forwarded. Two nodes with outdated views would pass it back and forth.
         GroupView view = context.Node.All.View;
         IEnumerable<Member> members = view.Contains(caller) ? [] : view.Members
             .Where(member => member.Id != context.Id && member.Groups.Contains(group))
@@ -172,7 +173,7 @@ internal static class ValueToolMethods
             }
             catch (CallFailedException exception)
             {
-                // No other member is tried: a write may have had its effect.
+                // No other member is tried, because a write may already have taken effect.
                 throw exception.Error.Reason is CallResult.BadArgument or CallResult.Refused
                     ? new CallRefusedException(exception.Error.Reason, exception.Error.Message)
                     : new CallRefusedException(
