@@ -2,7 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>The shared values of one group on one node, from its join until it leaves. Thread-safe.</summary>
+/// <summary>Holds and synchronizes this node's shared values of one group, for as long as the node is a member.
+/// Thread-safe.</summary>
 internal sealed class GroupValues : IDisposable
 {
     private static readonly TimeSpan s_firstCopyLimit = TimeSpan.FromSeconds(5);
@@ -38,7 +39,8 @@ internal sealed class GroupValues : IDisposable
 
     public ValueGossip Gossip => LazyInitializer.EnsureInitialized(ref field, () => new ValueGossip(Peers, Copy));
 
-    /// <summary>Gets the first copy in the background, and then keeps it in step with the other members.</summary>
+    /// <summary>Fetches the first copy of the values in the background, and then keeps it in sync with the other
+    /// members.</summary>
     public void Start()
     {
         CancellationToken closed = _closed.Token;
@@ -59,21 +61,22 @@ internal sealed class GroupValues : IDisposable
         }
     }
 
-    /// <summary>Waits for the first copy for as long as it advances, and warns if it has not arrived.</summary>
+    /// <summary>Waits for the first copy while the transfer makes progress, up to five minutes. Logs a warning on
+    /// timeout.</summary>
     public Task WaitForFirstCopyAsync(CancellationToken cancellationToken) =>
         WaitForFirstCopyAsync(s_advancingCopyLimit, cancellationToken);
 
-    /// <summary>Waits for the first copy for five seconds, and warns if it has not arrived.</summary>
+    /// <summary>Waits up to five seconds for the first copy. Logs a warning on timeout.</summary>
     public Task WaitBrieflyForFirstCopyAsync(CancellationToken cancellationToken) =>
         WaitForFirstCopyAsync(TimeSpan.Zero, cancellationToken);
 
-    /// <summary>Writes a key here, sends the write to the members, and waits for its confirmation.</summary>
+    /// <summary>Writes a key locally, gossips the write, and waits for its acknowledgement.</summary>
     /// <param name="map">The map's name, which is valid.</param>
     /// <param name="key">The key.</param>
     /// <param name="value">The value's JSON; null for a removal.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
     /// <exception cref="ArgumentException">The key or the value is not within its limit.</exception>
-    /// <exception cref="ValuesFullException">The group has no room.</exception>
+    /// <exception cref="ValuesFullException">The group is full.</exception>
     /// <exception cref="InvalidOperationException">This node has left the group.</exception>
     public async Task<WriteOutcome> WriteAsync(
         string map, string key, byte[]? value, CancellationToken cancellationToken)
@@ -90,7 +93,7 @@ internal sealed class GroupValues : IDisposable
         return outcome;
     }
 
-    /// <summary>Makes sure that a member that stays has all entries, or warns.</summary>
+    /// <summary>Hands all entries over to a member that stays in the group, or logs their possible loss.</summary>
     public async Task HandOverAsync(ShutdownBudget budget)
     {
         Server.OnLeaving(true);
@@ -128,7 +131,7 @@ internal sealed class GroupValues : IDisposable
             }
             catch (TimeoutException)
             {
-                // The copy may still advance.
+                // The transfer may still be making progress.
             }
         }
         while (Peers.IsCopying && Time.GetElapsedTime(started) < whileAdvancing);

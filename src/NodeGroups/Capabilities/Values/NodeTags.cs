@@ -2,22 +2,24 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>The tags of this node, and how they reach the members. Thread-safe.</summary>
+/// <summary>Holds this node's tags and publishes them to the other members. Thread-safe.</summary>
 /// <remarks>
-/// A node's tags are one entry among the values of <c>all</c>. So a new node gets those of the members with its first
-/// copy, and comparisons repair what gossip misses. It gives its own to its seed node, which forwards those of many new
-/// nodes in one message. It gossips later changes itself, at most once a second, because each makes a new view on every
-/// member. On each node, the <see cref="TagBoard"/> puts the entries into the views.
+/// A node's tags are one entry among the shared values of <c>all</c>. So a joining node receives the members' tags with
+/// its first copy, and comparisons repair what gossip misses. The joining node sends its own tags to its seed node,
+/// which forwards the tags of many nodes in one message. A node gossips later changes itself, at most once a second,
+/// because each change creates a new view on every member. <see cref="TagBoard"/> applies received tags to the views.
 /// </remarks>
 internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasStore)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_timeToNoticeKill = TimeSpan.FromSeconds(1);
 
-    /// <summary>A busy seed node must not make all its new nodes gossip. A call to a dead one ends with it.</summary>
+    /// <summary>The timeout is long, so that a busy seed node does not make all joining nodes fall back to gossip. A
+    /// call to a dead seed node fails sooner.</summary>
     private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromMinutes(2) };
 
-    /// <summary>The pause after a message with the tags of new nodes, for each member that has to handle it.</summary>
+    /// <summary>The delay, per member of the cluster, between two messages that forward the tags of joining
+    /// nodes.</summary>
     private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(2);
 
     private readonly List<ValueEntry> _ofNewNodes = [];
@@ -39,7 +41,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         return tags.Count > 0 ? tags.AsReadOnly() : null;
     }
 
-    /// <summary>Shows the tags of the options in this node's views.</summary>
+    /// <summary>Adds the configured tags to this node's own views.</summary>
     public void Show()
     {
         lock (_lock)
@@ -57,7 +59,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         }
     }
 
-    /// <summary>Sends the tags that a new node has given to this one to the members.</summary>
+    /// <summary>Forwards a joining node's tags to all members.</summary>
     public void Forward(ValueEntry tags)
     {
         lock (_lock)
@@ -112,8 +114,8 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         AnnounceSoon();
     }
 
-    /// <summary>Sets or removes a tag with a reserved name. These have a limit of their own.</summary>
-    /// <exception cref="InvalidOperationException">They would exceed it.</exception>
+    /// <summary>Sets or removes a tag with a reserved name. Reserved tags have a separate size limit.</summary>
+    /// <exception cref="InvalidOperationException">The limit would be exceeded.</exception>
     public void SetForLibrary(string name, string? value)
     {
         lock (_lock)
@@ -135,7 +137,8 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         AnnounceSoon();
     }
 
-    /// <summary>Sets or removes a tag with a fixed, reserved name and the value <c>true</c>. It counts for no limit.</summary>
+    /// <summary>Sets or removes a tag with a fixed, reserved name and the value <c>true</c>. No size limit
+    /// applies.</summary>
     public void SetFlag(string name, bool isSet)
     {
         lock (_lock)
@@ -153,7 +156,8 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         AnnounceSoon();
     }
 
-    /// <summary>Sets a flag that travels with the next change. Announced alone, it would delay that change by a second.</summary>
+    /// <summary>Sets a flag that is announced with the next change. Announcing it now would delay that change by a
+    /// second.</summary>
     public void PresetFlag(string name)
     {
         lock (_lock)
@@ -197,7 +201,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         }
     }
 
-    /// <returns>Whether the seed node has taken the tags, and has stayed long enough to forward them.</returns>
+    /// <returns>Whether the seed node accepted the tags, and stayed long enough to forward them.</returns>
     private async Task<bool> TryGiveToSeedNodeAsync(ValueEntry tags)
     {
         MergeRequest request = new(GroupName.All, [tags], IsForAll: true);
@@ -219,7 +223,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         {
             if (all.Peers.Partners.AreCallsCheaperThanGossip())
             {
-                // A silent member must not delay the next tags. It gets these by a comparison.
+                // An unresponsive member must not delay the next batch. A later comparison brings it these tags.
                 MergeRequest request = new(GroupName.All, entries);
                 all.Peers.Choose(prefersConnected: false)
                     .ForEach(member => _ = all.Peers.CallAsync(member, ValueMethods.Merge, request, s_options));
@@ -273,7 +277,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     {
         IEnumerable<KeyValuePair<string, string>> tags = WithReserved(_tags.Concat(_libraryTags).Concat(_flags), hasStore, context.Options.Zone);
 
-        // Only this node writes the key, so a count orders its writes.
+        // Only this node writes the key, so a counter can serve as the stamp.
         EntryKey key = new(EntryKey.TagsMap, context.Id.ToString());
         _announced = new ValueEntry(key, (_announced?.Stamp ?? 0) + 1, context.Id, TagFormat.Write(tags));
         all.Intake.Merge([_announced]);

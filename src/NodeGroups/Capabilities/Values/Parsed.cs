@@ -1,11 +1,10 @@
 namespace NodeGroups.Values;
 
-/// <summary>Records that a format has read an entry. This type itself stands for a value that did not fit.</summary>
-/// <param name="format">The format.</param>
-/// <param name="next">What other formats have made of the entry; null for none.</param>
+/// <summary>A node in the linked list that caches how each format deserialized a shared value. An instance of this base
+/// class records a failure.</summary>
 internal class Parsed(object format, Parsed? next)
 {
-    /// <summary>The most results that an entry keeps, in case a program describes its map anew for each use.</summary>
+    /// <summary>The maximum length of the list, in case a program creates a new map definition for each use.</summary>
     public const int DepthLimit = 4;
 
     public int Depth { get; } = 1 + (next?.Depth ?? 0);
@@ -13,7 +12,7 @@ internal class Parsed(object format, Parsed? next)
     public Parsed? Find(object wanted) => wanted == format ? this : next?.Find(wanted);
 }
 
-/// <summary>The value that a format has read from an entry.</summary>
+/// <summary>A cached shared value that one format deserialized successfully.</summary>
 internal sealed class Parsed<T>(object format, Parsed? next, T value) : Parsed(format, next)
 {
     public T Value => value;

@@ -7,7 +7,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Values;
 
-/// <summary>A handle of one map, which reads and writes its values as a type.</summary>
+/// <summary>The application's typed access to one map of a group's shared values.</summary>
 internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISharedValues<T>
 {
     private readonly ValueCopy _copy = group.Copy;
@@ -38,8 +38,8 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
         }
     }
 
-    /// <summary>Gets the limit for reading writes back. Of a fast stream, samples show what is wrong with a
-    /// type.</summary>
+    /// <summary>Gets the rate limit for checking that written values can be deserialized. Samples are enough to reveal
+    /// a faulty type.</summary>
     private RateLimit ReadBacks => field ??= new RateLimit(group.Time, limit: 100, TimeSpan.FromSeconds(1));
 
     public bool TryGetValue(string key, [MaybeNullWhen(false)] out T value)
@@ -54,7 +54,7 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
         byte[] json = map.Format.Write(value);
         Task<WriteOutcome> writing = group.WriteAsync(map.Name, key, json, cancellationToken);
 
-        // While the write travels, so that it takes no longer.
+        // The check runs while the write is in flight, so that it adds no latency.
         if (writing is { IsFaulted: false, IsCanceled: false } && ReadBacks.TryAcquire()
             && JsonRoundTrip.FindProblem(map.Format, value, json, out Exception? cause) is { } problem)
         {
@@ -94,7 +94,7 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
         }
     }
 
-    /// <summary>Returns text for people: <c>limits of orders</c>.</summary>
+    /// <summary>Returns a display name, such as <c>limits of orders</c>.</summary>
     public override string ToString() => $"{map.Name} of {_copy.Group}";
 
     private bool TryRead([NotNullWhen(true)] ValueEntry? entry, [MaybeNullWhen(false)] out T value)

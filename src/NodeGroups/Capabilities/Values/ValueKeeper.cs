@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Keeps the shared values of <c>all</c> and of the live groups that a node has joined, and its tags.
+/// <summary>Owns a node's tags and its shared values, for <c>all</c> and each live group that it has joined.
 /// Thread-safe.</summary>
 internal sealed class ValueKeeper
 {
@@ -24,7 +24,7 @@ internal sealed class ValueKeeper
         All = new GroupValues(context, context.Groups.GetOrAdd(GroupName.All), store, Report, NextEra());
         _groups.Add(GroupName.All.Value, All);
 
-        // Entries travel through any member, so the application can only decide about callers outside the view.
+        // Any member can relay entries, so the application authorizes only callers that are not members.
         HandlerTable handlers = context.Dispatcher.Handlers;
         Permission members = context.MembersAndTools;
         LibraryHandlers.Add(
@@ -64,7 +64,7 @@ internal sealed class ValueKeeper
 
     private bool StartsWithTags => _context.Runtime.Machine.Settings.Tags is not null;
 
-    /// <summary>Shows the node's tags in its views, as its loop has started.</summary>
+    /// <summary>Adds the node's tags to its views, once the node's loop has started.</summary>
     public void OnRunning()
     {
         if (StartsWithTags)
@@ -74,8 +74,8 @@ internal sealed class ValueKeeper
         }
     }
 
-    /// <summary>Announces the node's tags and gets the values of <c>all</c>, as the node has found its
-    /// members.</summary>
+    /// <summary>Announces the node's tags and fetches the values of <c>all</c>, once the node has joined the
+    /// cluster.</summary>
     public void OnJoined()
     {
         if (StartsWithTags)
@@ -86,7 +86,7 @@ internal sealed class ValueKeeper
         All.Start();
     }
 
-    /// <summary>Creates an empty copy of a group that the node is about to join. It has to be started.</summary>
+    /// <summary>Creates an empty copy for a group that the node is about to join. The caller must start it.</summary>
     public GroupValues Open(GroupState group)
     {
         GroupValues values = new(_context, group, Store, Report, NextEra());
@@ -140,7 +140,7 @@ internal sealed class ValueKeeper
         }
     }
 
-    /// <summary>Closes all copies and the store, as the node stops.</summary>
+    /// <summary>Closes all copies and the store at shutdown.</summary>
     public Task CloseAsync()
     {
         lock (_lock)
@@ -166,7 +166,7 @@ internal sealed class ValueKeeper
         return reply;
     }
 
-    /// <summary>Returns an id for <see cref="ValueLineage"/>. It is random because the node's id is.</summary>
+    /// <summary>Returns a new era ID for <see cref="ValueLineage"/>, derived from the node's random ID.</summary>
     private ulong NextEra() =>
         DeterministicRandom.Mix(_context.Id.High ^ _context.Id.Low) + Interlocked.Increment(ref _eras);
 

@@ -1,6 +1,7 @@
 namespace NodeGroups.Values;
 
-/// <summary>An application that shares sections of its configuration, as the methods for tools see it.</summary>
+/// <summary>Lets tools query whether an application accepts a shared setting, and what effect the setting
+/// has.</summary>
 internal interface ISettingJudge
 {
     /// <summary>The map of <c>all</c> that has the shared settings.</summary>
@@ -8,38 +9,39 @@ internal interface ISettingJudge
 
     SettingSummary Summarize();
 
-    /// <summary>Returns what a value would do, or a removal if it is null. Nothing is written.</summary>
+    /// <summary>Returns the effect that a value would have, without writing it. Null stands for a removal.</summary>
     Task<SettingEffect> PreviewAsync(string key, byte[]? value, CancellationToken cancellationToken);
 
-    /// <summary>Waits until the application has dealt with a key's present entry, and returns why it does not apply;
-    /// null if it does.</summary>
+    /// <summary>Waits until the application has processed a key's current entry. Returns why the entry does not apply,
+    /// or null if it does.</summary>
     Task<string?> ExplainAsync(string key, CancellationToken cancellationToken);
 }
 
-/// <summary>The sections that an application shares, and the writes that it leaves out.</summary>
+/// <summary>The configuration sections that an application shares, and the shared settings that it rejects.</summary>
 internal sealed record SettingSummary(string[] Sections, RefusedSetting[] Refused)
 {
-    /// <summary>Returns whether a key's value can have paths within the sections.</summary>
+    /// <summary>Returns whether a key is at, above or below a shared section.</summary>
     public bool Concerns(string key) => Sections.OfType<string>()
         .Any(section => SettingPath.IsWithin(key, section) || SettingPath.IsWithin(section, key));
 }
 
-/// <summary>A write that an application leaves out, named by its key and the time of its stamp.</summary>
+/// <summary>A write of a shared setting that an application rejects, identified by its key and time.</summary>
 internal sealed record RefusedSetting(string Key, DateTimeOffset Time, string Reason);
 
-/// <summary>What a write does to an application's settings.</summary>
+/// <summary>The effect that a write of a shared setting has on an application's configuration, as shown by
+/// tools.</summary>
 /// <param name="Problem">Why the write, or a part of it, does not apply; null if it does.</param>
 /// <param name="Paths">The paths that it names or changes.</param>
 /// <param name="Warnings">Sentences about what is likely to be a mistake.</param>
 /// <param name="OmittedPaths">The number of paths beyond <paramref name="Paths"/>.</param>
-/// <param name="Member">The name of the member whose application this is; null if none has answered.</param>
+/// <param name="Member">The name of the member that evaluated the write; null if none responded.</param>
 internal sealed record SettingEffect(
     string? Problem, PathEffect[] Paths, string[] Warnings, int OmittedPaths = 0, string? Member = null);
 
-/// <summary>The effective text of a path before and after a write.</summary>
+/// <summary>The effective value of one configuration path before and after a write of a shared setting.</summary>
 /// <param name="Path">The path.</param>
 /// <param name="Before">The text before; null for none.</param>
 /// <param name="After">The text after; null for none.</param>
 /// <param name="IsNew">Whether no source had the path before.</param>
-/// <param name="Meaning">What options make of the new text, if people could read it otherwise.</param>
+/// <param name="Meaning">How the options binder interprets the new text, if people could misread it.</param>
 internal sealed record PathEffect(string Path, string? Before, string? After, bool IsNew, string? Meaning);

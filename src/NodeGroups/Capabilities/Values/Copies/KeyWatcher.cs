@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Collects the keys of a map that have changed, for one reader. Each key is there once, however often it
-/// changes before the reader comes.</summary>
+/// <summary>Collects the changed keys of one map of shared values for one reader. Repeated changes of a key are
+/// coalesced until the reader takes them.</summary>
 internal sealed class KeyWatcher(string map, Action<KeyWatcher> unwatch) : Watcher<IReadOnlyList<string>>, IDisposable
 {
     private readonly HashSet<string> _isChanged = [];

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about shared values and tags: 1700 to 1719.</summary>
+/// <summary>Log events 1700 to 1719, about shared values and tags.</summary>
 internal static partial class ValueLog
 {
     /// <remarks>Check <c>IsComplete</c> in code that must not run with missing values.</remarks>

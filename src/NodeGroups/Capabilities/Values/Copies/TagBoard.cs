@@ -3,32 +3,32 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>The tags of all members. It puts those of members in view into the views, and into the copy of
-/// <c>all</c>, so that members compare them. Thread-safe.</summary>
-/// <remarks>Tags can arrive before their member, and a member can return. So those of an absent one wait a
-/// minute.</remarks>
+/// <summary>Stores the tags received from all members. It applies the tags of current members to the views, and adds
+/// them to the shared values of <c>all</c>, so that comparisons cover them. Thread-safe.</summary>
+/// <remarks>Tags can arrive before their member appears in the view, and a member can return. So the tags of an absent
+/// member are kept for a minute.</remarks>
 internal sealed class TagBoard(NodeContext context, ValueCopy copy)
 {
     private static readonly TimeSpan s_absenceLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>How many more members than are in view can have tags here.</summary>
+    /// <summary>How far the number of stored entries may exceed the size of the view.</summary>
     private const int AbsentLimit = 4096;
 
-    /// <summary>How many of the entries before are searched for equal tags.</summary>
+    /// <summary>How many preceding entries of a batch are searched for equal tags.</summary>
     private const int SharingDistance = 32;
 
     private readonly GroupState _all = context.Groups.GetOrAdd(GroupName.All);
     private readonly Lock _lock = new();
     private readonly Dictionary<NodeId, Posting> _postings = [];
 
-    /// <summary>The timestamp since which a member with a posting is not in view.</summary>
+    /// <summary>The timestamp at which each node with stored tags was first found absent from the view.</summary>
     private readonly Dictionary<NodeId, long> _absent = [];
 
-    /// <summary>The view by which all postings are shown; null before the first.</summary>
+    /// <summary>The view to which the tags were last applied; null at first.</summary>
     private GroupView? _view;
 
-    /// <summary>Takes the newer ones of entries with tags.</summary>
-    /// <returns>The number that have changed a member in view.</returns>
+    /// <summary>Stores the entries that are newer than the known tags.</summary>
+    /// <returns>The number of entries that changed a current member.</returns>
     public int Merge(IReadOnlyList<ValueEntry> entries)
     {
         int invalid = 0;
@@ -69,8 +69,8 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         }
     }
 
-    /// <summary>Many members have the same tags, such as a role. Those that arrive together share one
-    /// dictionary.</summary>
+    /// <summary>Parses an entry's tags. Many members have equal tags, such as a role, so equal entries in a batch share
+    /// one dictionary.</summary>
     private static IReadOnlyDictionary<string, string>? ReadTags(ValueEntry entry, List<Posting> earlier)
     {
         for (int i = earlier.Count - 1; i >= Math.Max(0, earlier.Count - SharingDistance); i--)
@@ -96,9 +96,9 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         }
     }
 
-    /// <summary>Shows the postings of members that differ in the latest view, and drops those of members that have been
-    /// absent for too long.</summary>
-    /// <returns>That view.</returns>
+    /// <summary>Applies the tags of members that changed in the latest view, and drops the tags of members that have
+    /// been absent for too long.</summary>
+    /// <returns>The latest view.</returns>
     private GroupView CatchUp()
     {
         GroupView view = _all.View;
@@ -125,8 +125,8 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
         return view;
     }
 
-    /// <summary>Brings the copy and the views in line with some postings.</summary>
-    /// <returns>The number that are new in the copy.</returns>
+    /// <summary>Updates the shared values and the views with the given tags.</summary>
+    /// <returns>The number of entries that were new to the shared values.</returns>
     private int Show(List<Posting> shown, GroupView view)
     {
         List<ValueEntry> entries = [];
@@ -154,7 +154,8 @@ internal sealed class TagBoard(NodeContext context, ValueCopy copy)
 
         if (changes.Count > 0)
         {
-            // Posted under the lock, so that older tags cannot overtake newer ones, and so read on another thread.
+            // Posting under the lock keeps older tags from overtaking newer ones. The loop must therefore run on
+            // another thread.
             context.Runtime.Post(new SetTags(changes), ReadTime.Soon);
         }
 

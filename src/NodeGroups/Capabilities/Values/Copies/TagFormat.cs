@@ -5,10 +5,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Writes a member's tags as the value of an entry, a JSON object of texts, and reads them.</summary>
+/// <summary>Converts a member's tags to and from a JSON object of strings, which is stored as a shared value.</summary>
 internal static class TagFormat
 {
-    /// <summary>The size of that JSON: room for every character to be escaped, and for tags of the library.</summary>
+    /// <summary>The maximum size of the JSON. It allows for escaping every character, and for the library's
+    /// tags.</summary>
     private const int BytesLimit = 8 * TagRules.BytesLimit;
 
     public static byte[] Write(IEnumerable<KeyValuePair<string, string>> tags)
@@ -28,7 +29,7 @@ internal static class TagFormat
         return buffer.WrittenSpan.ToArray();
     }
 
-    /// <returns>The tags; null if the bytes are none.</returns>
+    /// <returns>The tags; null if the JSON is invalid.</returns>
     public static IReadOnlyDictionary<string, string>? Read(byte[]? json)
     {
         if (json is null or { Length: > BytesLimit })

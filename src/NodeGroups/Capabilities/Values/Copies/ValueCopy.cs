@@ -2,19 +2,20 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>What became of some entries.</summary>
-/// <param name="Taken">The number that have changed the copy.</param>
-/// <param name="Refused">The number that the copy lacks, although they are newer.</param>
+/// <summary>The result of merging a batch of entries into a node's copy of the shared values.</summary>
+/// <param name="Taken">The number of entries that changed the copy.</param>
+/// <param name="Refused">The number of entries that were invalid or could not be kept.</param>
 internal readonly record struct MergeCounts(int Taken, int Refused)
 {
     public MergeCounts Add(MergeCounts other) => new(Taken + other.Taken, Refused + other.Refused);
 }
 
-/// <summary>This node's copy of a group's entries. It tells watchers and the store of each change.
+/// <summary>This node's replica of one group's shared values. It notifies watchers and the store of each change.
 /// Thread-safe.</summary>
-/// <param name="group">The group.</param>
-/// <param name="store">The node's store; null for none.</param>
-/// <param name="report">The node's counts and log.</param>
+/// <remarks>
+/// A data folder or an old gossip message can contain values that were removed long ago, and whose tombstones are
+/// pruned. So stored entries are held back until <see cref="AdmitStored"/> can check them against the members' state.
+/// </remarks>
 internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport report)
 {
     private static readonly Task<bool> s_notStored = Task.FromResult(false);
@@ -24,10 +25,10 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     private readonly List<KeyWatcher> _watchers = [];
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>What the store had at the start; null without a store, and after <see cref="AdmitStored"/>.</summary>
+    /// <summary>The entries loaded from the store; null without a store, and after <see cref="AdmitStored"/>.</summary>
     private StoredValues? _loaded = store?.Read(group);
 
-    /// <summary>The keys that gossip has brought before <see cref="AdmitStored"/>; null afterwards.</summary>
+    /// <summary>The keys that arrived by gossip before <see cref="AdmitStored"/>; null afterwards.</summary>
     private List<EntryKey>? _earlyGossip = [];
     private volatile ValueLineage _lineage = ValueLineage.Empty;
     private long _version;
@@ -39,7 +40,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
 
     public ValueReport Report => report;
 
-    /// <summary>Gets whether a complete member has given this node its entries, or this node was the first.</summary>
+    /// <summary>Gets whether this node has received all entries from a member with a complete copy, or has founded the
+    /// group.</summary>
     public bool HasFirstCopy => _hasFirstCopy;
 
     /// <inheritdoc cref="ISharedValues{T}.IsComplete"/>
@@ -47,20 +49,20 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
 
     public bool IsClosed => _isClosed;
 
-    /// <summary>Gets a task that completes with the first copy, or when this one is closed.</summary>
+    /// <summary>Gets a task that completes when the first copy has arrived or this replica is closed.</summary>
     public Task Settled => _settled.Task;
 
     /// <summary>Gets a number that grows with each change of a value.</summary>
     public long Version => Volatile.Read(ref _version);
 
-    /// <summary>Gets whether there is no entry, not even a mark or a member's tags.</summary>
+    /// <summary>Gets whether there is no entry, not even a tombstone or a member's tags.</summary>
     public bool IsEmpty => _table.Count == 0;
 
-    /// <summary>Gets the greatest stamp in the store as the node found it, which decides whose entries start a group
-    /// that has no complete member.</summary>
+    /// <summary>Gets the greatest stamp that the store had initially. If no member has a complete copy, the node with
+    /// the greatest stamp founds the group.</summary>
     public ulong NewestStored { get; } = store?.Read(group).Newest ?? 0;
 
-    /// <summary>Gets the greatest stamp of a dropped mark that this node knows of.</summary>
+    /// <summary>Gets the greatest stamp of a pruned tombstone that this node knows of.</summary>
     public ulong Forgotten
     {
         get
@@ -72,11 +74,11 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Gets the writes that this copy has had.</summary>
+    /// <summary>Gets the record of which writes this copy has received.</summary>
     public ValueLineage Lineage => _lineage;
 
-    /// <summary>Gets the lineage that goes with <see cref="Forgotten"/>: also that of stored entries which wait for
-    /// <see cref="AdmitStored"/>. It is null if these have none.</summary>
+    /// <summary>Gets the lineage including the stored entries that await <see cref="AdmitStored"/>, which
+    /// <see cref="Forgotten"/> also includes. It is null if those entries have no lineage.</summary>
     public ValueLineage? LineageWithStored
     {
         get
@@ -90,8 +92,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
 
     public ValueEntry? Find(in EntryKey key) => _table.Find(key);
 
-    /// <summary>Reads the table while it does not change.</summary>
-    /// <param name="read">Returns nothing that changes with the table.</param>
+    /// <summary>Reads the table under the lock.</summary>
+    /// <param name="read">Must not return a live view of the table.</param>
     public T Read<T>(Func<ValueTable, T> read)
     {
         lock (_lock)
@@ -109,12 +111,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         return values;
     }
 
-    /// <summary>Makes a write of this node.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="value">The value; null for a removal.</param>
-    /// <param name="writer">This node.</param>
-    /// <param name="now">The time of this node's wall clock.</param>
-    /// <exception cref="ValuesFullException">The group has no room.</exception>
+    /// <summary>Applies a local write. A null value removes the key.</summary>
+    /// <exception cref="ValuesFullException">The group is full.</exception>
     /// <exception cref="InvalidOperationException">This copy is closed.</exception>
     public ValueEntry Write(in EntryKey key, byte[]? value, NodeId writer, DateTimeOffset now)
     {
@@ -140,7 +138,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Takes the newer ones of valid entries.</summary>
+    /// <summary>Merges validated entries, keeping the newest entry of each key.</summary>
     public MergeCounts Merge(IReadOnlyList<ValueEntry> entries)
     {
         lock (_lock)
@@ -176,9 +174,9 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Takes gossiped entries, but no value whose removal may be forgotten: members send old messages to a
-    /// node that joins. If such a value still exists, a comparison brings it.</summary>
-    /// <param name="entries">The entries. Those that are not taken may be removed from the list.</param>
+    /// <summary>Merges gossiped entries, except values whose tombstone may have been pruned, because members send old
+    /// messages to a joining node. If such a value still exists, a comparison fetches it.</summary>
+    /// <param name="entries">The entries. Skipped entries are removed from the list.</param>
     public MergeCounts MergeGossip(List<ValueEntry> entries)
     {
         lock (_lock)
@@ -214,13 +212,13 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
                 WarnOfMissedRemovals(_table.Entries, stamp);
             }
 
-            // Also without a change: the member may come to share an era that is not stored yet.
+            // Store even if the stamp is unchanged: the member may inherit an era that is not stored yet.
             _table.Forget(stamp);
             _ = Store([]);
         }
     }
 
-    /// <summary>Adopts the lineage of a member all of whose entries this copy has got.</summary>
+    /// <summary>Adopts a member's lineage, after this copy has received all of that member's entries.</summary>
     public void Inherit(ValueLineage lineage)
     {
         lock (_lock)
@@ -240,11 +238,12 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Takes the entries that the store had at the start, but for outdated ones: they would bring removed
-    /// values back. So would early gossip, which <see cref="MergeGossip"/> could not judge yet.</summary>
-    /// <param name="forgotten">The greatest stamp of a mark that the other members have dropped.</param>
-    /// <param name="members">Their lineage; null for 0.1.1443.</param>
-    /// <returns>Whether there were entries to decide about.</returns>
+    /// <summary>Merges the entries loaded from the store, except outdated entries, which would resurrect removed
+    /// values. It also drops outdated values that were gossiped before <see cref="MergeGossip"/> could recognize
+    /// them.</summary>
+    /// <param name="forgotten">The greatest stamp of a tombstone that the other members have pruned.</param>
+    /// <param name="members">The members' lineage; null for version 0.1.1443.</param>
+    /// <returns>Whether the store had entries, or gossiped values were dropped.</returns>
     public bool AdmitStored(ulong forgotten, ValueLineage? members)
     {
         lock (_lock)
@@ -256,7 +255,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
                 return hasDropped;
             }
 
-            // What came meanwhile was not stored: its stamps would have made an outdated store look new.
+            // Entries that arrived meanwhile were not stored, because their stamps would make an outdated store look
+            // current.
             List<ValueEntry> unstored =
                 [.. _table.Read(ulong.MaxValue, after: null).Where(static entry => !entry.Key.IsTags)];
             ulong outdated = loaded.FindOutdated(forgotten, members);
@@ -284,12 +284,13 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <param name="era">A random id, in case no member has given this copy an open era.</param>
+    /// <param name="era">A random ID, used if this copy has inherited no open era.</param>
     public void OnFirstCopy(ulong era)
     {
         lock (_lock)
         {
-            // Not stored yet: a start without writes or members must not make the folder look unknown to them.
+            // The era is not stored yet. Otherwise a node that ran alone and wrote nothing would leave an era in its
+            // folder that the members do not know.
             _lineage = _lineage.EnsureOpen(era);
         }
 
@@ -297,8 +298,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         _settled.TrySetResult();
     }
 
-    /// <summary>Records that this copy has all entries of another. Within the limits, that one has refused
-    /// none.</summary>
+    /// <summary>Records that this copy has all entries of another member. It stops being overfull if it is within the
+    /// limits, because the other member then has refused nothing either.</summary>
     public void OnCaughtUp()
     {
         lock (_lock)
@@ -307,7 +308,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Starts to collect the keys of a map that change, beginning with those that have a value.</summary>
+    /// <summary>Starts watching a map. The watcher first reports all keys that have a value.</summary>
     public KeyWatcher Watch(string map)
     {
         KeyWatcher watcher = new(map, Unwatch);

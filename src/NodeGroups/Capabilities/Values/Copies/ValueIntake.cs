@@ -1,6 +1,7 @@
 namespace NodeGroups.Values;
 
-/// <summary>Checks the entries that other members send, and hands them to the copy or the tags. Thread-safe.</summary>
+/// <summary>Validates received entries, and routes them to the group's shared values or to the member tags.
+/// Thread-safe.</summary>
 /// <param name="copy">The group's copy.</param>
 /// <param name="tags">The members' tags; null for any group but <c>all</c>.</param>
 internal sealed class ValueIntake(ValueCopy copy, TagBoard? tags)

@@ -4,7 +4,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Values;
 
-/// <summary>Why a node did not use an entry.</summary>
+/// <summary>Why a node refused a shared value, as counted in its metrics.</summary>
 internal enum ValueRefusal
 {
     /// <summary>A write of this node would have exceeded the group's limits.</summary>
@@ -13,7 +13,7 @@ internal enum ValueRefusal
     /// <summary>A value of another member would have exceeded twice the limits.</summary>
     Overfull,
 
-    /// <summary>An entry of another member breaks the rules.</summary>
+    /// <summary>An entry from another member is malformed.</summary>
     Invalid,
 
     /// <summary>A value does not fit the type with which the application reads it.</summary>
@@ -28,17 +28,17 @@ internal sealed class ValueReport(ILogger logger, TimeProvider time)
 {
     private readonly Lock _lock = new();
 
-    /// <summary>The hashes of the warnings that are given only once.</summary>
+    /// <summary>The hashes of the warnings that are logged only once.</summary>
     private readonly HashSet<int> _warned = [];
     private readonly long[] _refused = new long[(int)ValueRefusal.Setting + 1];
     private readonly long[] _writes = new long[4];
 
     public ILogger Logger => logger;
 
-    /// <summary>Gets or sets the number of shared settings that are left out at present.</summary>
+    /// <summary>Gets or sets the number of shared settings that the application currently rejects.</summary>
     public int RejectedSettings { get; set; }
 
-    /// <summary>Gets or sets the application that follows the shared settings; null if it shares no sections.</summary>
+    /// <summary>Gets or sets the validator of shared settings; null if the application shares no sections.</summary>
     public ISettingJudge? Settings { get; set; }
 
     private RateLimitedLog Lines => LazyInitializer.EnsureInitialized(

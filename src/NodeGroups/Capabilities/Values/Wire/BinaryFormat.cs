@@ -3,9 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>The format of a message about values. Readers ignore bytes after its end, where later versions can add
-/// fields.</summary>
-/// <remarks>It is not JSON, because every node sends one at its start, and would have to load the serializer.</remarks>
+/// <summary>The base class of the binary formats in which members exchange shared values. Readers ignore trailing
+/// bytes, so later versions can append fields.</summary>
+/// <remarks>JSON is avoided because every node sends such a message at startup, and would have to load the
+/// serializer.</remarks>
 internal abstract class BinaryFormat<T> : ValueFormat<T>
     where T : class
 {
@@ -24,11 +25,11 @@ internal abstract class BinaryFormat<T> : ValueFormat<T>
         return value is not null;
     }
 
-    /// <summary>Returns at least the size of the message's list.</summary>
+    /// <summary>Returns an upper bound for the size of the message's list.</summary>
     protected abstract int SizeOfList(T value);
 
     protected abstract void Write(ref WireWriter writer, T value);
 
-    /// <returns>The message; null if the bytes are none.</returns>
+    /// <returns>The message; null if the bytes are invalid.</returns>
     protected abstract T? Read(ref WireReader reader);
 }

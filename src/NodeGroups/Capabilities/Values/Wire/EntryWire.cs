@@ -3,19 +3,19 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Writes and reads the parts that the messages about values share.</summary>
+/// <summary>Serializes the keys, entries and lineages within messages about shared values.</summary>
 internal static class EntryWire
 {
-    /// <summary>The most bytes that a message needs besides its list.</summary>
+    /// <summary>The maximum size of a message without its list.</summary>
     public const int MessageBytes = 1152;
 
-    /// <summary>The most bytes of lengths and numbers in a key, summary or entry.</summary>
+    /// <summary>The maximum size of the lengths and numbers in a key, summary or entry.</summary>
     private const int NumberBytes = 40;
 
-    /// <summary>Returns at least the size of a key or of its summary.</summary>
+    /// <summary>Returns an upper bound for the size of a key or its summary.</summary>
     public static int SizeOf(EntryKey key) => key.Map.Length + Encoding.UTF8.GetByteCount(key.Key) + NumberBytes;
 
-    /// <summary>Returns at least the size of an entry.</summary>
+    /// <summary>Returns an upper bound for the size of an entry.</summary>
     public static int SizeOf(ValueEntry entry) =>
         entry.Key.Map.Length + entry.Size + entry.LaterFields.Length + NumberBytes;
 
@@ -61,7 +61,7 @@ internal static class EntryWire
         }
     }
 
-    /// <summary>Writes a lineage as a message's last field, which null omits.</summary>
+    /// <summary>Writes a lineage as a message's last field, or nothing for null.</summary>
     public static void WriteLineage(ref WireWriter writer, ValueLineage? lineage)
     {
         if (lineage is not null)

@@ -1,54 +1,59 @@
 namespace NodeGroups.Values;
 
-/// <summary>Why a member compares its entries with another's. The numbers are on the wire.</summary>
+/// <summary>Why a member compares its shared values with another member's. The numbers are part of the wire
+/// format.</summary>
 internal enum ComparisonPurpose
 {
-    /// <summary>Both are complete, and gossip may have missed one.</summary>
+    /// <summary>Both copies are complete, but gossip may have missed a write.</summary>
     Repair = 0,
 
-    /// <summary>The caller has joined, and needs a complete member.</summary>
+    /// <summary>The caller is joining, and needs a member with a complete copy.</summary>
     FirstCopy = 1,
 
-    /// <summary>No member is complete, and the caller collects the entries of all.</summary>
+    /// <summary>No member has a complete copy, so the caller collects the entries of all members.</summary>
     Founding = 2,
 
-    /// <summary>The caller leaves, and gives its entries to any member that stays.</summary>
+    /// <summary>The caller is leaving, and hands its entries over to a member that stays.</summary>
     HandOver = 3,
 }
 
-/// <summary>Whether a member takes part in a comparison. The numbers are on the wire.</summary>
+/// <summary>Whether a member accepts a request to compare shared values. The numbers are part of the wire
+/// format.</summary>
 internal enum ComparisonAnswer
 {
     Compared = 0,
 
-    /// <summary>The caller needs a complete member, and this one is not.</summary>
+    /// <summary>The caller needs a complete copy, and the member has none.</summary>
     Incomplete = 1,
 
-    /// <summary>The member serves enough joining nodes already, or takes no hand-over because it leaves.</summary>
+    /// <summary>The member is serving too many joining nodes, or declines a hand-over because it is leaving.</summary>
     Busy = 2,
 }
 
-/// <summary>Entries for another member.</summary>
+/// <summary>A request that a member merge entries into its copy of a group's shared values.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Entries">The entries.</param>
-/// <param name="IsForAll">Whether they are the tags of a new node, which the member is to gossip.</param>
-/// <param name="Lineage">The sender's lineage, after the member has got all its entries; otherwise null.</param>
+/// <param name="IsForAll">Whether the entries are a joining node's tags, which the receiver must forward to all
+/// members.</param>
+/// <param name="Lineage">The sender's lineage, once the receiver has all the sender's entries; otherwise null.</param>
 internal sealed record MergeRequest(
     GroupName Group, IReadOnlyList<ValueEntry> Entries, bool IsForAll = false, ValueLineage? Lineage = null);
 
-/// <param name="IsKept">Whether the member has all the entries or newer ones, and stays.</param>
+/// <summary>The acknowledgement of a <see cref="MergeRequest"/> for shared values.</summary>
+/// <param name="IsKept">Whether the member has all the entries or newer ones, and is not leaving.</param>
 /// <param name="IsStored">Whether they are in its data folder, too.</param>
-/// <param name="HasChanged">Whether any was new to it.</param>
+/// <param name="HasChanged">Whether any entry was new to the member.</param>
 internal sealed record MergeReply(bool IsKept, bool IsStored, bool HasChanged);
 
-/// <summary>Requests the next page of a comparison.</summary>
+/// <summary>Requests the next page of a comparison of two members' shared values.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Purpose">Why the caller compares.</param>
-/// <param name="Forgotten">The greatest stamp of a dropped mark that the caller knows of.</param>
+/// <param name="Forgotten">The greatest stamp of a pruned tombstone that the caller knows of.</param>
 /// <param name="Sums">The caller's <see cref="ValueTable.Sums"/>; none if it has no entry.</param>
 /// <param name="After">The last key of the page before; null for the first page.</param>
 /// <param name="LineageHash">The hash of the caller's lineage.</param>
-/// <param name="Witness">In a founding, the lineage that goes with <paramref name="Forgotten"/>, if any.</param>
+/// <param name="Witness">When a group is founded, the lineage of the member that reported <paramref name="Forgotten"/>,
+/// if any.</param>
 internal sealed record CompareRequest(
     GroupName Group,
     ComparisonPurpose Purpose,
@@ -58,14 +63,16 @@ internal sealed record CompareRequest(
     ulong LineageHash = 0,
     ValueLineage? Witness = null);
 
-/// <summary>A page of a comparison.</summary>
+/// <summary>One page of a comparison of shared values: summaries of the member's entries that may differ from the
+/// caller's.</summary>
 /// <param name="Answer">Whether the member takes part.</param>
 /// <param name="NewestStored">See <c>ValueCopy.NewestStored</c>.</param>
-/// <param name="Forgotten">The greatest stamp of a dropped mark that the member knows of.</param>
+/// <param name="Forgotten">The greatest stamp of a pruned tombstone that the member knows of.</param>
 /// <param name="Buckets">A bit for each bucket whose sums differ.</param>
 /// <param name="Summaries">The member's entries in these buckets, in the order of their keys.</param>
 /// <param name="HasMore">Whether another page follows.</param>
-/// <param name="Lineage">The member's lineage; null if the caller has the same, and from 0.1.1443.</param>
+/// <param name="Lineage">The member's lineage; may be null if the caller has the same. Version 0.1.1443 sends
+/// none.</param>
 internal sealed record CompareReply(
     ComparisonAnswer Answer,
     ulong NewestStored,
@@ -75,19 +82,22 @@ internal sealed record CompareReply(
     bool HasMore,
     ValueLineage? Lineage = null);
 
-/// <summary>An entry without its value.</summary>
+/// <summary>Identifies one write of a shared value without its content, so that members can compare entries
+/// cheaply.</summary>
 internal sealed record EntrySummary(EntryKey Key, ulong Stamp, NodeId Writer, ulong Hash)
 {
     public static EntrySummary Of(ValueEntry entry) => new(entry.Key, entry.Stamp, entry.Writer, entry.Hash);
 
-    /// <summary>Returns whether the entry may beat another of its key. At a tie, only the values can tell.</summary>
+    /// <summary>Returns whether this entry may supersede another entry of the same key. In a tie, only the contents can
+    /// decide.</summary>
     public bool MayBeat(EntrySummary other) =>
         Hash != other.Hash && (Stamp != other.Stamp ? Stamp > other.Stamp : Writer >= other.Writer);
 }
 
-/// <summary>Requests the entries of some keys.</summary>
+/// <summary>Requests the shared values or tombstones of some keys from another member.</summary>
 internal sealed record GetRequest(GroupName Group, IReadOnlyList<EntryKey> Keys);
 
-/// <param name="Entries">The entries that the member has of the first keys.</param>
-/// <param name="Answered">The number of these keys. The caller requests the others again.</param>
+/// <summary>The reply to a <see cref="GetRequest"/> for shared values. It may cover only the first keys.</summary>
+/// <param name="Entries">The member's entries for the covered keys.</param>
+/// <param name="Answered">The number of covered keys. The caller requests the others again.</param>
 internal sealed record GetReply(IReadOnlyList<ValueEntry> Entries, int Answered);

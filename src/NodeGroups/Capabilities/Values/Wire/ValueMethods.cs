@@ -2,10 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>The methods by which members exchange the entries of their groups, with their formats.</summary>
+/// <summary>The RPC methods by which members exchange shared values, and their binary formats.</summary>
 internal static class ValueMethods
 {
-    /// <summary>Gives a member entries. It is called, and gossiped.</summary>
+    /// <summary>Gets the method that sends entries, either by a direct call or by gossip.</summary>
     public static RpcMethod<MergeRequest, MergeReply> Merge { get; } =
         new("nodegroups.values.merge", new MergeRequestFormat(), new MergeReplyFormat());
 
