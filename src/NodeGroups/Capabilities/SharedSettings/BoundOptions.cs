@@ -5,15 +5,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Options that cannot be built, or a feature flag that is not valid.</summary>
-/// <param name="Type">Their type.</param>
-/// <param name="Name">Their name; null if their services cannot be created.</param>
+/// <summary>A failure found while validating shared settings: options that cannot be built, or an invalid feature
+/// flag.</summary>
+/// <param name="Type">The type of the options.</param>
+/// <param name="Name">The name of the options or flag; null if the options' services cannot be created.</param>
 /// <param name="Reason">The text for the log.</param>
-/// <param name="IsLocal">Whether an instance that starts would not fail so.</param>
+/// <param name="IsLocal">Whether only a running instance has this failure, and a starting instance would not.</param>
 internal sealed record OptionsFailure(Type Type, string? Name, string Reason, bool IsLocal = false)
 {
-    /// <summary>Gets what the application's code has thrown. Equality ignores it, because each trial throws a new
-    /// object for the same failure.</summary>
+    /// <summary>Gets the exception from the application's code. Equality ignores it, because each validation throws a
+    /// new object for the same failure.</summary>
     public Exception? Exception { get; init; }
 
     public bool Equals(OptionsFailure? other) =>
@@ -22,12 +23,16 @@ internal sealed record OptionsFailure(Type Type, string? Name, string Reason, bo
     public override int GetHashCode() => HashCode.Combine(Type, Name, Reason, IsLocal);
 }
 
-/// <summary>The application's options that follow its configuration.</summary>
-/// <remarks>A reload tests only options whose monitor exists. An instance that starts has few monitors, so it would
-/// accept a wrong value, and fail at its first use. The registrations tell of all options.</remarks>
+/// <summary>Finds and builds all options that are bound to the configuration, in order to validate shared
+/// settings.</summary>
+/// <remarks>
+/// A reload validates only options whose monitor already exists. A starting instance has few monitors, so it would
+/// accept a wrong value and fail on first use. This class therefore finds the options in the service registrations.
+/// </remarks>
 internal sealed class BoundOptions(IServiceCollection registrations, IServiceProvider services)
 {
-    /// <summary>Gets the types <c>IOptionsChangeTokenSource&lt;T&gt;</c>: binding a section registers one.</summary>
+    /// <summary>Gets the registered <c>IOptionsChangeTokenSource&lt;T&gt;</c> types. Binding a section registers such a
+    /// type.</summary>
     public Type[] Sources => field ??=
     [
         .. registrations.Select(static registration => registration.ServiceType)
@@ -69,7 +74,7 @@ internal sealed class BoundOptions(IServiceCollection registrations, IServicePro
             {
                 failures.Add(new OptionsFailure(type, name, ExceptionText.Describe(exception))
                 {
-                    // A validator that refuses a value has not thrown, so the stack trace would not show it.
+                    // The stack trace of a validation failure does not show the validator, so it is omitted.
                     Exception = exception is OptionsValidationException ? null : exception,
                 });
             }

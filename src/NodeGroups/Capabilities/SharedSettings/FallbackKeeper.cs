@@ -2,15 +2,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Shares a key's last accepted write for as long as this instance refuses its present one, so that an
-/// instance that starts can use it, too. Not thread-safe.</summary>
+/// <summary>While this instance rejects the latest write of a shared setting, publishes the last accepted write as a
+/// fallback, so that starting instances can use it too. Not thread-safe.</summary>
 internal sealed class FallbackKeeper(NodeContext context, GroupValues values, string applicationName)
 {
     private static readonly byte[] s_noValue = "null"u8.ToArray();
 
     private readonly ulong _application = new EntryKey(SettingFallback.Map, applicationName).Hash;
 
-    /// <summary>The present writes that this instance has refused, and whether it has withdrawn that since.</summary>
+    /// <summary>The current writes that this instance has rejected, and whether it has since withdrawn each
+    /// rejection.</summary>
     private readonly Dictionary<SharedSetting, bool> _isWithdrawn = [];
     private HashSet<SettingFallback> _known = [];
 
@@ -25,13 +26,13 @@ internal sealed class FallbackKeeper(NodeContext context, GroupValues values, st
     {
         _known = [.. maps.Fallbacks];
 
-        // A part of the settings can be invalid where the whole is not.
+        // An incomplete set of settings can be invalid although the complete set is valid.
         if (!values.Copy.HasFirstCopy)
         {
             return;
         }
 
-        // New fallbacks come before old ones go, so that a key is never without one.
+        // Add new fallbacks before removing old ones, so that a key always has a fallback.
         AddRefusals(maps, outcome);
         WithdrawRefusals(maps, outcome);
         foreach (SettingFallback fallback in maps.Fallbacks)
@@ -65,8 +66,9 @@ internal sealed class FallbackKeeper(NodeContext context, GroupValues values, st
         }
     }
 
-    /// <summary>Removes the fallbacks of writes that other changes have made valid. An application that still refuses
-    /// one adds its fallback again. Each is withdrawn only once, so that two cannot take turns for ever.</summary>
+    /// <summary>Removes the fallbacks of writes that other changes have made valid. An application that still rejects a
+    /// write adds its fallback again. Each rejection is withdrawn only once, so that two applications cannot alternate
+    /// forever.</summary>
     private void WithdrawRefusals(SettingMaps maps, SettingOutcome outcome)
     {
         foreach ((SharedSetting setting, bool isWithdrawn) in _isWithdrawn.ToArray())
@@ -104,7 +106,7 @@ internal sealed class FallbackKeeper(NodeContext context, GroupValues values, st
         }
         catch (InvalidOperationException)
         {
-            // The node stops, or the group is full, which the copy counts. The next change tries again.
+            // The node is shutting down, or the group is full, which a metric counts. The next change retries.
         }
     }
 }

@@ -5,7 +5,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Finds the flags of Microsoft.FeatureManagement that are mistyped, if the application uses it.</summary>
+/// <summary>Validates the feature flags of Microsoft.FeatureManagement, if the application uses it, so that a mistyped
+/// shared setting is rejected.</summary>
 /// <remarks>It evaluates no flag: filters can have side effects and need a request, and an evaluation stops at the
 /// first filter that decides.</remarks>
 internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvider services)
@@ -23,8 +24,9 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
         return failures;
     }
 
-    /// <summary>Reads all that an evaluation of the flags could read.</summary>
-    /// <param name="record">Runs the library's reads. This class also reads flags that the library hides.</param>
+    /// <summary>Reads every setting that an evaluation of the flags could read.</summary>
+    /// <param name="record">Wraps the library's reads, to separate them from this class's own reads, which include
+    /// hidden flags.</param>
     public void ReadAll(Action<Action> record) => ForEachFlag((library, name, _) => record(() =>
     {
         if (FindMistakes(library, name, plain: null).Count == 0)
@@ -51,7 +53,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
         }
         catch (Exception)
         {
-            // What cannot be checked, as with another version or after trimming, must not keep settings out.
+            // A check that cannot run, as with another library version or after trimming, must not block settings.
         }
     }
 
@@ -79,7 +81,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
             mistakes.Add($"'{text}' is neither true nor false.");
         }
 
-        // An empty name is no mistake: it switches off a filter that a file has at this index. Nor is a null item.
+        // An empty name is valid: it disables the filter that a file defines at this index. A null item is valid too.
         IEnumerable<IConfigurationSection> uses = plain?.GetSection("EnabledFor").GetChildren() ?? [];
         if (uses.Any(static use => use.Exists() && use["Name"] is null))
         {
@@ -134,7 +136,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
 
         foreach (object filter in filters)
         {
-            // The targeting filters check their percentages as they bind, but meet a group's name only in a request.
+            // Targeting filters validate percentages when they bind, but use a group's name only during a request.
             object? settings = library.Bind(filter, FlagLibrary.Read(use, "Parameters"));
             if (library.IsOwn(settings) && Items(FlagLibrary.Read(settings, "Audience"), "Groups")
                 .Any(static group => FlagLibrary.Read(group, "Name", missing: "") is null))

@@ -6,8 +6,9 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Values;
 
-/// <summary>Reaches the application's Microsoft.FeatureManagement by reflection, so that the package is no dependency.
-/// A type or member that is missing gives null. An instance serves one trial.</summary>
+/// <summary>Accesses the application's Microsoft.FeatureManagement by reflection, so that feature flags can be
+/// validated without a dependency on that package. Missing types and members yield null. An instance serves one
+/// validation.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Optional)]
 [UnconditionalSuppressMessage("Trimming", "IL2055", Justification = Optional)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Optional)]
@@ -34,13 +35,13 @@ internal sealed class FlagLibrary : IDisposable
         _filters = new(CreateFilters);
     }
 
-    /// <summary>Gets whether a filter that the application lacks is known to make an evaluation throw.</summary>
+    /// <summary>Gets whether evaluating a flag is known to throw if its filter is not registered.</summary>
     public bool NeedsAllFilters => Find("FeatureManagementOptions") is { } type
         && _scope.GetService(typeof(IOptions<>).MakeGenericType(type)) is IOptions<object> options
         && Read(options.Value, "IgnoreMissingFeatureFilters") is false;
 
-    /// <summary>Makes a twin of the application's provider of definitions. That one must not be asked: it would keep
-    /// what it reads in the trial.</summary>
+    /// <summary>Creates a separate instance of the application's feature definition provider. The original must not be
+    /// used, because it would cache the settings under validation.</summary>
     /// <returns>Null if the flags do not come from the configuration.</returns>
     public static FlagLibrary? Open(IServiceProvider scope, Type definitionProvider)
     {
@@ -51,7 +52,7 @@ internal sealed class FlagLibrary : IDisposable
             return null;
         }
 
-        // Only its fields tell which configuration and options it was given.
+        // Only its private fields reveal which configuration and options it was given.
         FieldInfo[] fields = type.GetFields(BindingFlags.Instance | BindingFlags.NonPublic);
         ConstructorInfo? constructor = type.GetConstructors().MaxBy(static one => one.GetParameters().Length);
         object?[] arguments = Array.ConvertAll(
@@ -75,7 +76,7 @@ internal sealed class FlagLibrary : IDisposable
     public static object? Read(object? owner, string property, object? missing = null) =>
         owner?.GetType().GetProperty(property)?.GetMethod is { } getter ? Call(getter, owner) : missing;
 
-    /// <summary>Returns the flags of both schemas, with the section of those that may be a plain value.</summary>
+    /// <summary>Returns the flags of both schemas. A flag that may be a plain Boolean comes with its section.</summary>
     /// <remarks>The library's own list would end at the first flag that it cannot parse.</remarks>
     public IEnumerable<(string Name, IConfigurationSection? Plain)> ListFlags()
     {
@@ -93,7 +94,7 @@ internal sealed class FlagLibrary : IDisposable
         Call(_parser.GetType().GetMethod("GetFeatureDefinitionAsync", [typeof(string)]), _parser, flag)
             is Task { IsCompleted: true } parsed ? Read(parsed, "Result") : null;
 
-    /// <summary>Returns the filters that a name means; null if that is not known.</summary>
+    /// <summary>Returns the filters that match a name; null if the filters cannot be determined.</summary>
     public object[]? FindFilters(string name) =>
         _filters.Value?.Where(one => IsMeant(one.Name, name)).Select(static one => one.Filter).ToArray();
 
@@ -132,7 +133,7 @@ internal sealed class FlagLibrary : IDisposable
         }
         catch (Exception)
         {
-            // A scoped filter may need a request. That is no mistake of a flag.
+            // A scoped filter may need a request, which does not make the flag invalid.
             return null;
         }
 

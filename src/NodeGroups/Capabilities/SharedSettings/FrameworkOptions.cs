@@ -4,18 +4,23 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Values;
 
-/// <summary>Shows .NET its own <see cref="IOptions{T}"/>, where the container has our replacement.</summary>
-/// <remarks>From version 11 on, <c>ValidateOnStart</c> stores options with an asynchronous validator in its own class, and
-/// fails for any other. It gets that service while options of its own assembly are configured. A registration for each such
-/// type would not do, because the application can add one after <c>AddSharedConfiguration</c>.</remarks>
-/// <param name="registrations">The container's registrations.</param>
-/// <param name="services">The container.</param>
+/// <summary>Gives .NET's own options setup the original <see cref="IOptions{T}"/> implementation, which shared
+/// configuration replaces in the service provider.</summary>
+/// <remarks>
+/// From .NET 11, <c>ValidateOnStart</c> stores options that have an asynchronous validator in .NET's own
+/// implementation, and fails with any other. It resolves that service while the options types of its own assembly are
+/// configured, so this class acts as the service provider then. Registering the original per options type would not
+/// work, because the application can add types after <c>AddSharedConfiguration</c>.
+/// </remarks>
+/// <param name="registrations">The service registrations.</param>
+/// <param name="services">The application's service provider.</param>
 /// <param name="original">The open type that was replaced; null if none was.</param>
 internal sealed class FrameworkOptions(IServiceCollection registrations, IServiceProvider services, Type? original) : IServiceProvider
 {
     private const DynamicallyAccessedMemberTypes Constructor = DynamicallyAccessedMemberTypes.PublicParameterlessConstructor;
 
-    /// <summary>Our replacement of <see cref="IOptions{T}"/>.</summary>
+    /// <summary>Marks this library's replacement of <see cref="IOptions{T}"/>, and gives access to .NET's
+    /// original.</summary>
     public interface IReplacement
     {
         object GetOriginal();

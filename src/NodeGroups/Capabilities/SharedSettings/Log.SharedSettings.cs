@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about shared configuration: 1740 to 1749.</summary>
+/// <summary>Log events 1740 to 1749, about shared configuration.</summary>
 internal static partial class SharedSettingsLog
 {
     /// <remarks>See <see href="../docs/shared-configuration.md#reject-wrong-values">how values are

@@ -1,11 +1,11 @@
 namespace NodeGroups.Values;
 
-/// <summary>Chooses the settings that apply, so that instances of an application arrive at the same ones, whenever they
-/// started and in whatever order they received the writes. An instance serves one choice.</summary>
+/// <summary>Chooses which shared settings apply, so that all instances of an application reach the same result,
+/// regardless of when they started and in which order the writes arrived. An object serves one choice.</summary>
 /// <param name="applied">The settings that apply so far.</param>
-/// <param name="maps">Has the fallbacks.</param>
-/// <param name="trial">Judges settings.</param>
-/// <param name="vetoes">The settings that stay out without a trial.</param>
+/// <param name="maps">The source of the fallbacks.</param>
+/// <param name="trial">Validates settings.</param>
+/// <param name="vetoes">The settings that are rejected without validation.</param>
 internal sealed class SettingChoice(
     SettingSet applied,
     SettingMaps maps,
@@ -27,15 +27,16 @@ internal sealed class SettingChoice(
         return new SettingOutcome(_chosen, rejected);
     }
 
-    /// <summary>Reaches the state of the other instances before it tries what they refuse. Otherwise a refused maximum
-    /// could get in first, and keep out the minimum that the others have.</summary>
+    /// <summary>Applies the fallbacks that other instances use before validating the writes that they reject. Otherwise
+    /// a rejected maximum could be accepted first, and block the minimum that the other instances use.</summary>
     private void AdoptFallbacks(IReadOnlyCollection<SharedSetting> wanted)
     {
         ILookup<bool, SharedSetting> hasFallback = wanted.Where(setting => !_chosen.Contains(setting))
             .ToLookup(setting => maps.KeptFor(setting).Any());
         SharedSetting[][] fallbacks = [.. hasFallback[true].Select(setting => maps.KeptFor(setting).ToArray())];
 
-        // The latest fallback of a key may be another application's, which this one refuses, too.
+        // The latest fallback of a key may come from another application and be invalid here, so older fallbacks are
+        // tried too.
         for (int rank = 0; fallbacks.Any(ofKey => ofKey.Length > rank); rank++)
         {
             IEnumerable<SharedSetting> newer = fallbacks.SelectMany(ofKey => ofKey.Skip(rank).Take(1))
@@ -44,9 +45,10 @@ internal sealed class SettingChoice(
         }
     }
 
-    /// <summary>Of two writes that exclude each other, each instance has accepted the one that it received first. All
-    /// return to the state before both, so that the earlier one wins everywhere.</summary>
-    /// <returns>Whether any setting was taken back.</returns>
+    /// <summary>Reverts accepted writes that another instance rejects. If two writes conflict, each instance has
+    /// accepted whichever arrived first. All instances return to the state before both, so that the earlier write wins
+    /// everywhere.</summary>
+    /// <returns>Whether any setting was reverted.</returns>
     private bool TakeBackDisputed(IReadOnlyCollection<SharedSetting> wanted)
     {
         SharedSetting[] earlier =
@@ -65,7 +67,7 @@ internal sealed class SettingChoice(
         return true;
     }
 
-    /// <summary>Adds the settings that pass the trial, and returns the others.</summary>
+    /// <summary>Adds the settings that pass validation, and returns the rejected settings.</summary>
     private Dictionary<SharedSetting, SettingObjection> Sift(IEnumerable<SharedSetting> settings)
     {
         Dictionary<SharedSetting, SettingObjection> rejected = [];

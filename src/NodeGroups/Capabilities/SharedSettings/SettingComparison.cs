@@ -2,8 +2,8 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups.Values;
 
-/// <summary>Describes for an operator how a write changes the effective settings, and where it does not do what it
-/// seems to. It quotes only from the shared sections, because the others may hold secrets.</summary>
+/// <summary>Describes for an operator how a write of a shared setting changes the effective configuration, and warns of
+/// likely mistakes. It quotes only shared sections, because other sections may hold secrets.</summary>
 internal sealed class SettingComparison(
     SettingTrial trial, SharedSections sections, SettingSet before, SettingSet after)
 {
@@ -22,7 +22,8 @@ internal sealed class SettingComparison(
     {
         SettingLayer typed = new([written]);
 
-        // Other paths change, too: those that the write hides or uncovers, and those of writes that it makes valid.
+        // Include other paths that change: paths that the write hides or uncovers, and paths of writes that it makes
+        // valid.
         string[] paths =
         [
             .. typed.Texts.Keys.Union(_before.Keys.Concat(_after.Keys).Where(HasChanged), SettingPath.Comparer)
@@ -77,8 +78,8 @@ internal sealed class SettingComparison(
             : "Check the spelling, unless the application reads the setting directly from IConfiguration.";
         yield return Warn(unread, paths => $"No options or feature flags read {paths}. {hint}");
 
-        // The binder turns to the children of a path only if it has no use for its text. Code that walks a section
-        // itself, as logging does, reads both, but has no property for the path.
+        // The binder lists a path's children only if it cannot use the path's value. Code that walks a section itself,
+        // as logging does, reads both, but has no property for the path.
         yield return Warn(
             typed.Texts.Keys.Where(path => typed.Texts[path] is { Length: > 0 }
                 && _options.Any(one => one.Value.Sections.Contains(path) && SettingMeaning.FindType(one.Key, path) is not null)),
@@ -100,7 +101,7 @@ internal sealed class SettingComparison(
             .SelectMany(static reads => reads.Texts.Concat(reads.Sections))
             .ToHashSet(SettingPath.Comparer);
 
-        // A null or an empty array also has its effect on one who reads below it.
+        // A null or an empty array also affects code that reads paths below it.
         HashSet<string> searched = read.SelectMany(SettingPath.ParentsOf).ToHashSet(SettingPath.Comparer);
         return typed.Texts.Keys.Where(path =>
             !read.Contains(path) && !(string.IsNullOrEmpty(typed.Texts[path]) && searched.Contains(path)));

@@ -2,9 +2,10 @@ using System.Collections;
 
 namespace NodeGroups.Values;
 
-/// <summary>A read-only dictionary that shows each caller the settings that its thread is meant to see.</summary>
-/// <param name="current">Returns those settings.</param>
-/// <param name="onRead">Gets each path that is looked up.</param>
+/// <summary>A read-only dictionary of the shared settings, which serves as the configuration provider's <c>Data</c>. A
+/// validating thread sees the candidate settings, and other threads see the published settings.</summary>
+/// <param name="current">Returns the settings for the calling thread.</param>
+/// <param name="onRead">Receives each path that is looked up.</param>
 internal sealed class SettingDataView(Func<IDictionary<string, string?>> current, Action<string> onRead)
     : IDictionary<string, string?>
 {

@@ -2,10 +2,13 @@ using System.Globalization;
 
 namespace NodeGroups.Values;
 
-/// <summary>Says that an instance refuses a write of a key, and which earlier write it uses instead. It is the name of
-/// an entry of <see cref="Map"/>, whose value is that of the earlier write.</summary>
-/// <remarks>Data folders store these names, so their form cannot change. All but the value is in the name, and the key
-/// is there as a hash, because a setting may use up the size limits of both key and value.</remarks>
+/// <summary>Records that an instance rejects a write of a shared setting, and which earlier write it uses
+/// instead.</summary>
+/// <remarks>
+/// This record is encoded as a key in <see cref="Map"/>, and the earlier value is stored under that key. Data folders
+/// store these keys, so their format cannot change. The setting may already use the full key and value sizes, so its
+/// key is hashed and nothing is added to its value.
+/// </remarks>
 /// <param name="KeyHash">The <see cref="EntryKey.Hash"/> of the setting.</param>
 /// <param name="RefusedStamp">The stamp of the refused write.</param>
 /// <param name="KeptStamp">The stamp of the earlier write; 0 if there is none.</param>
@@ -19,7 +22,7 @@ internal sealed record SettingFallback(
     public EntryKey Name =>
         new(Map, $"{KeyHash:x}-{RefusedStamp:x}-{KeptStamp:x}-{(HasValue ? '1' : '0')}-{VetoedBy:x}");
 
-    /// <returns>Null for a name of another form, which a later version may write.</returns>
+    /// <returns>Null for an unknown format, which a later version may write.</returns>
     public static SettingFallback? Parse(string name) =>
         Array.ConvertAll(name.Split('-'), ParseNumber) is [{ } key, { } refused, { } kept, { } hasValue, { } vetoedBy]
             ? new SettingFallback(key, refused, kept, hasValue != 0, vetoedBy)

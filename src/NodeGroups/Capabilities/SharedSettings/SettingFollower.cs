@@ -3,7 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Lets changes of the maps and the queries of tools use the intake, one at a time. Thread-safe.</summary>
+/// <summary>Watches the shared settings and applies their changes through <see cref="SettingIntake"/>. It runs these
+/// updates and the queries of tools one at a time. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and late queries use it.")]
 internal sealed class SettingFollower(SettingIntake intake, SharedSections sections) : ISettingJudge
 {

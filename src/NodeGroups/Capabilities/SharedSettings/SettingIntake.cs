@@ -3,8 +3,12 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Values;
 
-/// <summary>Brings the map's entries into the configuration, except those that would break the application. The key of
-/// such an entry keeps the setting that it had. Only <see cref="Outcome"/> is thread-safe.</summary>
+/// <summary>Applies shared settings to the application's configuration, except those that would break the application.
+/// A key whose write is rejected keeps its previous setting. Only <see cref="Outcome"/> is thread-safe.</summary>
+/// <remarks>
+/// Settings are first validated against the options and feature flags, and then published. If a change listener throws
+/// only with the new settings, they are rolled back and <i>vetoed</i>, which means that they are not tried again.
+/// </remarks>
 internal sealed class SettingIntake(
     SharedSections sections,
     SharedSettingsProvider provider,
@@ -21,7 +25,8 @@ internal sealed class SettingIntake(
     private volatile SettingOutcome _outcome = new(new([]), new Dictionary<SharedSetting, SettingObjection>());
     private SettingMaps? _maps;
 
-    /// <summary>What a listener has thrown with the old settings, too. Another test would only show those again.</summary>
+    /// <summary>A listener's failure that also occurred with the old settings. Rolling back again for the same failure
+    /// would only expose the old settings again.</summary>
     private string? _constantFailure;
 
     public SettingOutcome Outcome => _outcome;
@@ -87,7 +92,7 @@ internal sealed class SettingIntake(
 
     private void UpdateVetoes(SettingMaps maps)
     {
-        // An instance that starts has few listeners yet, so it relies on those of the instances that run.
+        // A starting instance has few listeners yet, so it adopts the vetoes of the running instances.
         _vetoes = _maps is null
             ? maps.Present.Where(one => fallbacks.IsVetoed(maps, one)).ToDictionary(one => one, _ => s_foreignVeto)
             : _vetoes
@@ -98,7 +103,8 @@ internal sealed class SettingIntake(
             maps.Find(setting.Key) is { } present && (present == setting || maps.KeptFor(present).Contains(setting));
     }
 
-    /// <summary>Returns the latest write of each key, also of one whose mark the copy has dropped.</summary>
+    /// <summary>Returns the latest write of each key. For an applied key whose tombstone was pruned, it returns a
+    /// removal.</summary>
     private IEnumerable<SharedSetting> ListWanted() => _outcome.Applied.Settings
         .Where(setting => setting.Paths.Count > 0 && _maps!.Find(setting.Key) is null)
         .Select(setting => new ValueEntry(setting.Entry.Key, setting.Entry.Stamp, writer: default, value: null))
@@ -111,7 +117,7 @@ internal sealed class SettingIntake(
         return new SettingChoice(applied, _maps!, trial, _vetoes).Choose([.. wanted]);
     }
 
-    /// <summary>Publishes the chosen settings, except those because of which a listener throws.</summary>
+    /// <summary>Publishes the chosen settings, except those that make a change listener throw.</summary>
     private SettingOutcome Publish(SettingOutcome chosen, SettingTrial trial)
     {
         SettingSet applied = _outcome.Applied;
@@ -131,7 +137,7 @@ internal sealed class SettingIntake(
             sieve.Accepted, chosen.Rejected.UnionBy(sieve.Rejected, static one => one.Key.Key).ToDictionary());
     }
 
-    /// <summary>Publishes settings, and takes them back if a listener throws because of them.</summary>
+    /// <summary>Publishes settings, and rolls them back if they make a change listener throw.</summary>
     private SettingObjection? Reload(SettingSet accepted, SettingSet next)
     {
         if (provider.Publish(next.Layer) is not { } thrown)
@@ -146,7 +152,7 @@ internal sealed class SettingIntake(
         {
             if (provider.Publish(accepted.Layer) is null)
             {
-                // It is not tried again, because each further attempt would show the value to the application again.
+                // A veto prevents retries, each of which would expose the value to the application again.
                 return new SettingObjection(failure, IsVeto: true, exception);
             }
 

@@ -2,8 +2,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups.Values;
 
-/// <summary>What some shared settings lay over the application's own, and what they hide of them. A later setting
-/// covers an earlier one by the same rules. Immutable.</summary>
+/// <summary>A set of shared settings flattened into one overlay on the application's own configuration: the values that
+/// it supplies, and the paths that it hides. Later settings override earlier ones by the same rules.
+/// Immutable.</summary>
 internal sealed class SettingLayer
 {
     private readonly Dictionary<string, string?> _texts = new(SettingPath.Comparer);
@@ -13,7 +14,7 @@ internal sealed class SettingLayer
 
     public SettingLayer(IEnumerable<SharedSetting> settings)
     {
-        // From the latest to the earliest, so that each meets all that covers it.
+        // Go from the latest to the earliest, so that everything that overrides a setting is already known.
         List<KeyValuePair<string, string?>> visible = [];
         foreach (SharedSetting setting in SharedSetting.InOrder(settings).Reverse())
         {
@@ -38,10 +39,10 @@ internal sealed class SettingLayer
 
     public IReadOnlyDictionary<string, string?> Texts => _texts;
 
-    /// <summary>Returns whether the text that lies beneath at a path does not count.</summary>
+    /// <summary>Returns whether this layer hides the underlying value at a path.</summary>
     public bool Hides(string path) => _parents.Contains(path) || Replaces(path);
 
-    /// <summary>Returns whether nothing counts that lies beneath, at or below a path.</summary>
+    /// <summary>Returns whether this layer hides all underlying values at and below a path.</summary>
     public bool Replaces(string path) => SettingPath.IsWithin(path, _replaced);
 
     /// <param name="path">A section; null for the root.</param>

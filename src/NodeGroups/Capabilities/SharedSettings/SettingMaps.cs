@@ -1,6 +1,7 @@
 namespace NodeGroups.Values;
 
-/// <summary>The settings and their fallbacks, as the node's copy had them at one time. Immutable.</summary>
+/// <summary>An immutable snapshot of the shared settings and their fallbacks, which are the earlier values that
+/// instances use in place of rejected writes.</summary>
 internal sealed class SettingMaps
 {
     private readonly Dictionary<string, SharedSetting> _present = [];
@@ -9,8 +10,8 @@ internal sealed class SettingMaps
 
     /// <param name="copy">The copy of <c>all</c>.</param>
     /// <param name="sections">The shared sections.</param>
-    /// <param name="earlier">The maps that were read last. An entry that has not changed keeps its object, by which
-    /// settings are compared.</param>
+    /// <param name="earlier">The previous snapshot. Unchanged settings reuse its objects, because settings are compared
+    /// by reference.</param>
     public SettingMaps(ValueCopy copy, SharedSections sections, SettingMaps? earlier)
     {
         ILookup<string, ValueEntry> maps =

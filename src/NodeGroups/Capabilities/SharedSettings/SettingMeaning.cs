@@ -5,9 +5,10 @@ using System.Globalization;
 
 namespace NodeGroups.Values;
 
-/// <summary>Spells out what the binder makes of a text that people read otherwise, such as <c>30</c> for a
-/// <see cref="TimeSpan"/>.</summary>
-/// <remarks>It converts the text itself. The options' own property could have been computed from a secret.</remarks>
+/// <summary>Explains to an operator how the configuration binder interprets a value that is easy to misread. For
+/// example, <c>30</c> as a <see cref="TimeSpan"/> means 30 days.</summary>
+/// <remarks>It converts the text instead of reading the options' property, which could have been computed from a
+/// secret.</remarks>
 internal static class SettingMeaning
 {
     private static CultureInfo Invariant => CultureInfo.InvariantCulture;
@@ -22,7 +23,7 @@ internal static class SettingMeaning
     /// <summary>Returns the type of the property that a path is bound to; null if the options have none.</summary>
     public static Type? FindType(Type options, string path)
     {
-        // The section to which the options are bound is not known, so the longest end of the path that fits counts.
+        // The section to which the options are bound is unknown, so use the longest suffix of the path that matches.
         string[] names = path.Split(':');
         return Enumerable.Range(0, names.Length)
             .Select(start => names.Skip(start).Aggregate<string, Type?>(options, FindMember))
@@ -45,7 +46,7 @@ internal static class SettingMeaning
 
         type = Nullable.GetUnderlyingType(type) ?? type;
 
-        // The binder throws for such a property, but leaves an item of a list or dictionary out without a word.
+        // The binder throws for an invalid property, but silently omits an invalid item of a list or dictionary.
         if (text.Length > 0 && type.IsValueType && !CanConvert(type, text))
         {
             return $"nothing, because it is not a valid {type.Name}";

@@ -1,8 +1,6 @@
 namespace NodeGroups.Values;
 
-/// <summary>What an application has made of the map's values at one time. Immutable.</summary>
-/// <param name="Applied">The settings that apply.</param>
-/// <param name="Rejected">The writes that it has left out.</param>
+/// <summary>The shared settings that an application applies and rejects at one moment. Immutable.</summary>
 internal sealed record SettingOutcome(SettingSet Applied, IReadOnlyDictionary<SharedSetting, SettingObjection> Rejected)
 {
     /// <summary>Returns why a key's value or removal does not apply, for an operator; null if it applies.</summary>

@@ -2,7 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Values;
 
-/// <summary>Shortens the paths and texts that a reply quotes. Each can be as long as a whole value.</summary>
+/// <summary>Truncates the paths and values of shared settings in replies to tools, because each can be up to 32 KiB
+/// long.</summary>
 internal static class SettingQuote
 {
     private const int Limit = ValueLimits.KeyBytes;

@@ -1,6 +1,7 @@
 namespace NodeGroups.Values;
 
-/// <summary>What a part of a trial has read of the configuration. Not thread-safe.</summary>
+/// <summary>The configuration paths that one options type, or the feature flags, read during a preview of a shared
+/// setting. Not thread-safe.</summary>
 internal sealed class SettingReads
 {
     /// <summary>Gets the paths whose text was read.</summary>

@@ -12,7 +12,7 @@ internal sealed class SettingSet(Dictionary<string, SharedSetting> byKey)
 
     public bool Contains(SharedSetting setting) => Find(setting.Key) == setting;
 
-    /// <summary>Returns whether a setting would bring or take away any path.</summary>
+    /// <summary>Returns whether applying a setting could change any configuration path.</summary>
     public bool IsChangedBy(SharedSetting setting) =>
         !Contains(setting) && (setting.Paths.Count > 0 || Find(setting.Key) is { Paths.Count: > 0 });
 

@@ -1,34 +1,36 @@
 namespace NodeGroups.Values;
 
-/// <summary>Why the application does not accept a change.</summary>
+/// <summary>Why the application rejects a change of a shared setting.</summary>
 /// <param name="Reason">The text for the log.</param>
 /// <param name="IsVeto">Whether only a running instance can find the reason, as when a listener throws.</param>
 /// <param name="Exception">What the application's code has thrown, for the log.</param>
 internal sealed record SettingObjection(string Reason, bool IsVeto, Exception? Exception = null);
 
-/// <summary>Separates the changes that the application accepts from those that it does not.</summary>
+/// <summary>Finds by bisection which changes of shared settings the application accepts, and which it
+/// rejects.</summary>
 /// <param name="start">The settings that apply.</param>
-/// <param name="judge">Gets accepted settings and the next ones, and returns null if it accepts those, too.</param>
+/// <param name="judge">Receives the accepted settings and the candidate settings. Returns null to accept the
+/// candidates.</param>
 internal sealed class SettingSieve(SettingSet start, Func<SettingSet, SettingSet, SettingObjection?> judge)
 {
-    /// <summary>Bounds the attempts of <see cref="TryAllButOne"/>.</summary>
+    /// <summary>The maximum number of changes for <see cref="TryAllButOne"/>.</summary>
     private const int MostToCombine = 32;
 
     public SettingSet Accepted { get; private set; } = start;
 
-    /// <summary>Gets the changes that are left out.</summary>
     public Dictionary<SharedSetting, SettingObjection> Rejected { get; } = [];
 
     public void Run(IReadOnlyList<SharedSetting> changes)
     {
-        // Most marks, and the settings of other applications, need no trial.
+        // Most tombstones, and the settings of other applications, need no validation.
         SharedSetting[] left = [.. changes.Where(Accepted.IsChangedBy)];
         if (left.Length < changes.Count)
         {
             Accepted = Accepted.With(changes.Except(left));
         }
 
-        // A change may need a later one, as a greater minimum needs a greater maximum. So repeat while that helps.
+        // A change may depend on a later change, as a greater minimum needs a greater maximum. So repeat while there is
+        // progress.
         while (left.Length > 0)
         {
             Bisect(left);
@@ -41,7 +43,8 @@ internal sealed class SettingSieve(SettingSet start, Func<SettingSet, SettingSet
         }
     }
 
-    /// <summary>Tries halves rather than single changes: a node that joins gets all settings at once.</summary>
+    /// <summary>Validates halves rather than single changes, because a joining node receives all settings at
+    /// once.</summary>
     private void Bisect(SharedSetting[] changes)
     {
         if (Try(changes) is not { } objection)
@@ -59,7 +62,8 @@ internal sealed class SettingSieve(SettingSet start, Func<SettingSet, SettingSet
         Bisect(changes[(changes.Length / 2)..]);
     }
 
-    /// <summary>Finds changes that are valid only together, beside a wrong one.</summary>
+    /// <summary>Omits each change in turn, to find changes that are valid only together when one other change is
+    /// invalid.</summary>
     private bool TryAllButOne(SharedSetting[] changes) => changes.Length is > 2 and <= MostToCombine
         && changes.Any(wrong => Try(Array.FindAll(changes, change => change != wrong)) is null);
 

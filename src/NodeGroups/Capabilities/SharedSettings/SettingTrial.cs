@@ -1,15 +1,18 @@
 namespace NodeGroups.Values;
 
-/// <summary>Tries settings on the application's options and flags, unseen by its other threads. An instance serves one
-/// decision, because the application's own settings can change between two. Not thread-safe.</summary>
+/// <summary>Validates candidate shared settings against the application's options and feature flags, without exposing
+/// them to other threads. An object serves one decision, because the application's own settings can change between
+/// decisions. Not thread-safe.</summary>
 internal sealed class SettingTrial(SharedSettingsProvider provider, BoundOptions options, FlagCheck flags)
 {
     private (SettingSet? Settings, List<OptionsFailure> Failures) _accepted;
 
-    /// <summary>Objects if options or flags fail that did not fail in the same way before.</summary>
+    /// <summary>Returns a rejection if the next settings cause a failure that the accepted settings do not cause;
+    /// otherwise null.</summary>
     public SettingObjection? Judge(SettingSet accepted, SettingSet next)
     {
-        // The accepted settings come first: a singleton that the options need is created now, and keeps what it reads.
+        // Validate the accepted settings first: this may create singletons that the options need, which keep what they
+        // read.
         if (_accepted.Settings != accepted)
         {
             _accepted = (accepted, FindFailures(accepted));
@@ -20,7 +23,8 @@ internal sealed class SettingTrial(SharedSettingsProvider provider, BoundOptions
         List<OptionsFailure> added = [.. after.Except(before)];
         if (added.Count > 0 && before.Count > 0)
         {
-            // A reason that differs each time, as one with the time in it, would keep all settings out.
+            // A failure whose message varies, for example because it contains the time, would otherwise block all
+            // settings.
             foreach (OptionsFailure unsteady in before.Except(FindFailures(accepted)))
             {
                 added.RemoveAll(failure => (failure.Type, failure.Name) == (unsteady.Type, unsteady.Name));

@@ -4,11 +4,12 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>An entry of the map, flattened into paths as .NET flattens a JSON file. It has only paths within the shared
-/// sections, and a removal has none. Immutable.</summary>
+/// <summary>One write of a shared setting, flattened into configuration paths as .NET flattens a JSON file. It includes
+/// only paths within the shared sections, and a removal has no paths. Immutable.</summary>
 internal sealed class SharedSetting
 {
-    /// <summary>Bounds the parents of a path: names that are full of colons would have thousands.</summary>
+    /// <summary>Limits a path's depth, because a name full of colons would create thousands of parent
+    /// sections.</summary>
     private const int DepthLimit = 256;
 
     private readonly List<KeyValuePair<string, string?>> _paths = [];
@@ -30,7 +31,7 @@ internal sealed class SharedSetting
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
-            // The second is for a text with half of a surrogate pair.
+            // InvalidOperationException means that a string has an unpaired surrogate.
             Fault = ExceptionText.Describe(exception);
             _paths.Clear();
         }
@@ -47,7 +48,7 @@ internal sealed class SharedSetting
 
     public string Key => Entry.Key.Key;
 
-    /// <summary>Gets the innermost paths, with their texts.</summary>
+    /// <summary>Gets the leaf paths and their values.</summary>
     public IReadOnlyList<KeyValuePair<string, string?>> Paths => _paths;
 
     /// <summary>Gets the paths of scalars and of arrays without objects. They replace all that is at and below
@@ -66,7 +67,7 @@ internal sealed class SharedSetting
     /// <summary>Gets why the value cannot be read; null if it can.</summary>
     public string? Fault { get; }
 
-    /// <summary>Orders settings by the time of their writes, on every member alike.</summary>
+    /// <summary>Orders settings by the time of their writes, identically on every member.</summary>
     public static IEnumerable<SharedSetting> InOrder(IEnumerable<SharedSetting> settings) => settings
         .OrderBy(static setting => setting.Entry.Stamp)
         .ThenBy(static setting => setting.Key, StringComparer.Ordinal);

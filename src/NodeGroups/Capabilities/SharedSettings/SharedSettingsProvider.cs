@@ -3,8 +3,8 @@ using Microsoft.Extensions.Primitives;
 
 namespace NodeGroups.Values;
 
-/// <summary>Shows shared settings to the application's configuration. Any thread may read, one at a time may change
-/// them.</summary>
+/// <summary>The configuration provider that supplies the shared settings. Any thread may read, but only one thread at a
+/// time may change the settings.</summary>
 /// <remarks>The base class is needed: Microsoft.FeatureManagement stops merging the flags of all sources by id as soon
 /// as one provider does not derive from it.</remarks>
 internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigurationSource
@@ -15,7 +15,8 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
 
     public SharedSettingsProvider()
     {
-        // That library reads Data by reflection, and keeps the object. So it has to be a view that knows of trials.
+        // Microsoft.FeatureManagement reads Data by reflection and keeps the object, so Data must be a live view that
+        // also shows settings under validation.
         Data = new SettingDataView(ReadWholeFlags, path => OwnTrial?.Reads?.Texts.Add(path));
     }
 
@@ -31,8 +32,8 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
 
     private IEnumerable<IConfigurationProvider> Beneath => Root.Providers.TakeWhile(provider => provider != this);
 
-    /// <summary>Runs a function that sees other settings than all other threads do. So a request never meets a wrong
-    /// value, not even for the moment in which it is checked.</summary>
+    /// <summary>Runs a function with candidate settings that only the current thread sees. A request therefore never
+    /// sees an invalid value, even during validation.</summary>
     public T Pretend<T>(SettingLayer layer, Func<T> read)
     {
         _trial = new Trial(Environment.CurrentManagedThreadId, layer, Reads: null);
@@ -62,7 +63,7 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
     }
 
     /// <summary>Replaces the settings, and reloads the configuration.</summary>
-    /// <returns>The exceptions of those who follow the configuration; null for none.</returns>
+    /// <returns>The exceptions that change listeners threw; null for none.</returns>
     public AggregateException? Publish(SettingLayer layer)
     {
         _published = layer;
@@ -84,8 +85,8 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
         OwnTrial?.Reads?.Texts.Add(key);
         SettingLayer layer = Layer;
 
-        // A provider can hide a text only by answering null. The binder writes that null over a property's default, so
-        // it is the answer only where there is something to hide.
+        // A provider can hide a value only by returning null. The binder overwrites a property's default with that
+        // null, so null is returned only if there is a value to hide.
         return layer.Texts.TryGetValue(key, out value) || (layer.Hides(key) && IsBeneath(key));
     }
 
@@ -95,8 +96,8 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
         SettingLayer layer = Layer;
         IEnumerable<string> kept = parentPath is not null && layer.Replaces(parentPath) ? [] : earlierKeys;
 
-        // Arrays are bound in this order. Unlike the sort of the base class it is stable, so that the key of a
-        // dictionary keeps the letter case that it has in a file.
+        // Arrays are bound in this order. Unlike the base class's sort, this sort is stable, so a dictionary key keeps
+        // the letter case that it has in a file.
         return kept.Concat(layer.ChildrenOf(parentPath)).Order(ConfigurationKeyComparer.Instance);
     }
 

@@ -4,10 +4,10 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Values;
 
-/// <summary>Lets a trial bypass the singletons that keep options. Outside a trial, they behave as those of
-/// .NET.</summary>
-/// <remarks>Options can be made from other options. If a trial read those from a singleton, it would either leave a
-/// refused value there, or find an old value and miss a failure.</remarks>
+/// <summary>Replaces the singletons that cache options, so that the validation of shared settings can bypass their
+/// caches. At other times they behave like .NET's implementations.</summary>
+/// <remarks>Options can depend on other options. If validation read those from a cache, it would either leave a
+/// rejected value in the cache, or see an old value and miss a failure.</remarks>
 internal sealed class TrialOptions(SharedSettingsProvider provider, IServiceProvider services, FrameworkOptions framework)
 {
     private const DynamicallyAccessedMemberTypes Constructor =
@@ -24,8 +24,8 @@ internal sealed class TrialOptions(SharedSettingsProvider provider, IServiceProv
         ReplaceDefault(registrations, ServiceDescriptor.Singleton(typeof(IOptionsMonitor<>), typeof(Monitor<>)));
     }
 
-    /// <summary>Finds the failures of this instance, whose <see cref="IOptions{T}"/> keep what they have read first,
-    /// and those of an instance that would start now.</summary>
+    /// <summary>Finds the failures of this running instance, whose <see cref="IOptions{T}"/> keep their first value,
+    /// and the failures of an instance that would start now.</summary>
     public List<OptionsFailure> FindFailures(Func<List<OptionsFailure>> build)
     {
         _hasReadKeptValue = false;
@@ -41,7 +41,7 @@ internal sealed class TrialOptions(SharedSettingsProvider provider, IServiceProv
         return [.. starting, .. running.Except(starting).Select(static failure => failure with { IsLocal = true })];
     }
 
-    /// <summary>Leaves an implementation of the application's own in place.</summary>
+    /// <summary>Replaces .NET's default implementation, but not one that the application registered.</summary>
     /// <returns>The implementation that was replaced; null for none.</returns>
     private static Type? ReplaceDefault(IServiceCollection registrations, ServiceDescriptor replacement)
     {
@@ -60,9 +60,12 @@ internal sealed class TrialOptions(SharedSettingsProvider provider, IServiceProv
         return replaced;
     }
 
-    /// <summary>Options that do not follow the configuration stay single: frameworks keep state in them.</summary>
+    /// <summary>Options that are not bound to the configuration are never recreated, because frameworks keep state in
+    /// them.</summary>
     private bool NeedsNew<T>() => provider.IsOnTrial && services.GetService<IOptionsChangeTokenSource<T>>() is not null;
 
+    /// <summary>An <see cref="IOptions{T}"/> that never caches a value created while shared settings are
+    /// validated.</summary>
     internal sealed class FirstValue<[DynamicallyAccessedMembers(Constructor)] T>(
         IOptionsFactory<T> factory, TrialOptions trial) : IOptions<T>, FrameworkOptions.IReplacement
         where T : class
@@ -77,8 +80,8 @@ internal sealed class TrialOptions(SharedSettingsProvider provider, IServiceProv
 
         public object GetOriginal() => LazyInitializer.EnsureInitialized(ref _original, () => trial._framework.CreateOriginal(factory));
 
-        /// <summary>Options with an asynchronous validator cannot be created here. The host's start has left them in the
-        /// original.</summary>
+        /// <summary>Options with an asynchronous validator cannot be created here. The host's startup stored them in
+        /// the original implementation.</summary>
         private T CreateFirst() => Volatile.Read(ref _original)?.Value ?? trial._framework.Create(factory);
 
         private T ReadOnTrial()
@@ -95,6 +98,7 @@ internal sealed class TrialOptions(SharedSettingsProvider provider, IServiceProv
         private T Create() => factory.Create(Options.DefaultName);
     }
 
+    /// <summary>An options monitor that bypasses its cache while shared settings are validated.</summary>
     internal sealed class Monitor<[DynamicallyAccessedMembers(Constructor)] T>(
         IOptionsFactory<T> factory,
         IEnumerable<IOptionsChangeTokenSource<T>> sources,

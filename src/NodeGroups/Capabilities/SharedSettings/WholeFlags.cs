@@ -2,7 +2,8 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups.Values;
 
-/// <summary>Completes the flags of which shared settings have only a part.</summary>
+/// <summary>Completes a feature flag from the application's own configuration if shared settings override only a part
+/// of it.</summary>
 /// <remarks>With <c>CustomConfigurationMergingEnabled</c>, Microsoft.FeatureManagement takes a whole flag from the last
 /// source that has it. Alone, a shared <c>feature_flags:0:enabled</c> would lack its id and be ignored, and a shared
 /// percentage would lack its filter and switch the flag off.</remarks>
@@ -14,7 +15,8 @@ internal static class WholeFlags
     /// <summary>The array whose items are flags with an <c>id</c>.</summary>
     public const string Listed = "feature_management:feature_flags";
 
-    /// <summary>Returns a layer's texts, and the rest of each of its flags from the last source that has it.</summary>
+    /// <summary>Returns a layer's values, plus the missing parts of each of its flags from the last source that has the
+    /// flag.</summary>
     public static Dictionary<string, string?> Complete(SettingLayer layer, IConfigurationProvider[] beneath)
     {
         Dictionary<string, string?> texts = new(layer.Texts, SettingPath.Comparer);
@@ -28,7 +30,7 @@ internal static class WholeFlags
 
         foreach (string flag in layer.ChildrenOf(Listed).Select(static index => $"{Listed}:{index}"))
         {
-            // An item with another id is another flag, of which nothing may be mixed in.
+            // An item with a different ID is a different flag, and must not be mixed in.
             string? sharedId = layer.Texts.GetValueOrDefault($"{flag}:id");
             if (Array.FindLast(beneath, one => IdOf(one, flag) is not null) is { } last
                 && (sharedId is null || SettingPath.Comparer.Equals(sharedId, IdOf(last, flag))))
@@ -53,8 +55,8 @@ internal static class WholeFlags
         }
     }
 
-    /// <summary>Returns whether a scalar at a path would have to remove flags, which one source cannot do to another in
-    /// that mode.</summary>
+    /// <summary>Returns whether a scalar at this path would have to remove another source's flags, which is impossible
+    /// with custom merging.</summary>
     public static bool WouldRemoveFlags(string path) => SettingPath.IsWithin(Named, path)
         || SettingPath.IsWithin(Listed, path)
         || SettingPath.Comparer.Equals(ConfigurationPath.GetParentPath(path), Listed);
