@@ -3,13 +3,15 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Finds the instances of a distributed cache among all members, and lets them remove entries.</summary>
+/// <summary>Serves a tool's request to show or clear a distributed cache, by calling each member that has the
+/// cache.</summary>
 internal sealed class CacheInquiry
 {
-    /// <summary>Shorter than a tool waits by default.</summary>
+    /// <summary>The timeout is shorter than a tool's default timeout.</summary>
     private static readonly CallOptions s_query = new() { Timeout = TimeSpan.FromSeconds(4) };
 
-    /// <summary>An instance may have to catch up first, and its removals may wait for a failed one.</summary>
+    /// <summary>The timeout is long, because an instance may have to catch up first, and its removals may wait for a
+    /// failed instance.</summary>
     private static readonly CallOptions s_removal = new() { Timeout = TimeSpan.FromSeconds(15) };
 
     private readonly NodeContext _context;
@@ -31,8 +33,8 @@ internal sealed class CacheInquiry
     public async ValueTask<CacheSurvey> SurveyAsync(CancellationToken cancellationToken) =>
         new([.. (await FindAsync(cancellationToken).ConfigureAwait(false)).Select(static one => one.Instance)]);
 
-    /// <summary>Lets each instance remove its own entries, since one with a larger limit has more. They take turns, so
-    /// that each entry is removed and counted once.</summary>
+    /// <summary>Has every instance remove its own entries, because an instance with a larger size limit holds more. The
+    /// instances are called one at a time, so that each entry is removed and counted once.</summary>
     public async ValueTask<CacheSurvey> ClearAsync(string prefix, CancellationToken cancellationToken)
     {
         List<CacheInstance> instances = [];
@@ -93,7 +95,8 @@ internal sealed class CacheInquiry
     private string? FindProblem(Member member, CallError error) =>
         HasEnded(member, error.Reason) ? null : Describe(error);
 
-    /// <summary>An instance of 0.1.1752 serves only pulls. It refuses an empty one, which has no effect.</summary>
+    /// <summary>Detects a cache of version 0.1.1752, which serves only pull requests, by sending an empty request that
+    /// it refuses without effect.</summary>
     /// <returns>The <see cref="CacheInstance.Problem"/>; null if the member has no such cache, or has ended.</returns>
     private async Task<string?> FindOldCacheAsync(Member member, CancellationToken cancellationToken)
     {

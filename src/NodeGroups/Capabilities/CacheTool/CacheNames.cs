@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The name of a distributed cache, and those of the methods that its instances serve.</summary>
+/// <summary>Validates the name of a distributed cache, and derives the names of its RPC methods.</summary>
 internal static class CacheNames
 {
     public const int Length = 64;
