@@ -5,9 +5,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Reports the cluster as this node sees it. Thread-safe.</summary>
-/// <param name="context">The node.</param>
-/// <param name="readTotals">Reads the node's totals.</param>
+/// <summary>Builds the <see cref="ClusterStatus"/> report from this node's view and the members' statuses.
+/// Thread-safe.</summary>
 internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> readTotals) : IDisposable
 {
     private readonly MemberHistory _history = context.History;
@@ -53,8 +52,8 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
 
     public void Dispose() => _traffic.Dispose();
 
-    /// <summary>Returns the members that two others find slow, or the only other. The reporter may be the slow one, and
-    /// a single opinion may come from a member's own thin link.</summary>
+    /// <summary>Returns the members that at least two others find slow, or one in a cluster of two. A single opinion is
+    /// unreliable, because the observer itself may be slow or have low bandwidth.</summary>
     private static HashSet<NodeId> FindSlow(NodeStatus?[] answers) =>
     [
         .. answers.SelectMany(static answer => answer?.SlowMembers ?? [])

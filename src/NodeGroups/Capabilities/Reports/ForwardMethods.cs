@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The methods by which a node forwards calls and messages of tools, which are no members and reach only this
-/// one.</summary>
+/// <summary>The RPC methods by which a node forwards calls and messages for a tool, which is not a member and connects
+/// only to this node.</summary>
 internal static class ForwardMethods
 {
     public static RpcMethod<ForwardedCall, ForwardedReply> Call { get; } = RpcMethod.Create(
@@ -46,8 +46,8 @@ internal static class ForwardMethods
         bool IsMember(NodeId caller) => context.Node.All.View.Contains(caller);
     }
 
-    /// <summary>Publishes a message, or has a member of the group do so: others cannot publish in a live
-    /// group.</summary>
+    /// <summary>Publishes a message, or forwards it to a member of the group, because only members can publish in a
+    /// live group.</summary>
     private static ValueTask<RumorId> SendAsync(
         NodeContext context, ForwardedMessage request, bool mayForward, CancellationToken cancellationToken)
     {
@@ -91,7 +91,7 @@ internal static class ForwardMethods
         context.Node.Groups.Find(group) ?? throw new UnknownGroupException(group);
 }
 
-/// <summary>A call for another member.</summary>
+/// <summary>A tool's call that the receiving node forwards to another member.</summary>
 /// <param name="Target">The member's id.</param>
 /// <param name="Group">The group through which it is called; null for none.</param>
 /// <param name="Method">The method's name.</param>
@@ -100,15 +100,12 @@ internal static class ForwardMethods
 internal sealed record ForwardedCall(
     NodeId Target, GroupName? Group, string Method, byte[] Argument, TimeSpan Timeout);
 
-/// <summary>The outcome of a <see cref="ForwardedCall"/>.</summary>
+/// <summary>The outcome of a call that a node forwarded for a tool.</summary>
 /// <param name="Result">How the call ended.</param>
 /// <param name="Error">Why it failed; empty if it did not.</param>
 /// <param name="Value">The value as the handler wrote it.</param>
-/// <param name="RoundTrip">How long the member took, as the forwarding one saw it.</param>
+/// <param name="RoundTrip">The duration of the call, measured by the forwarding node.</param>
 internal sealed record ForwardedReply(CallResult Result, string Error, byte[] Value, TimeSpan RoundTrip);
 
-/// <summary>A message to publish.</summary>
-/// <param name="Group">The group.</param>
-/// <param name="Topic">The topic's name.</param>
-/// <param name="Message">The message as subscribers read it.</param>
+/// <summary>A serialized message that a tool asks a node to publish.</summary>
 internal sealed record ForwardedMessage(GroupName Group, string Topic, byte[] Message);

@@ -2,7 +2,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Describes which keys the members of a cluster use and accept, to guide the replacement of a key.</summary>
+/// <summary>Describes which cluster keys the members use and accept, to guide key rotation.</summary>
 internal static class KeySummary
 {
     /// <summary>Returns one sentence about the keys.</summary>

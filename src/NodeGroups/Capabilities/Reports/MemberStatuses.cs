@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The latest status of each member. Members are queried only when a report is requested.
-/// Thread-safe.</summary>
+/// <summary>Caches the latest status of each member for cluster reports. Members are queried only when a report is
+/// requested. Thread-safe.</summary>
 internal sealed class MemberStatuses(NodeContext context)
 {
     private const int ConcurrencyLimit = 100;
@@ -12,7 +12,8 @@ internal sealed class MemberStatuses(NodeContext context)
     /// <summary>How old a status may be before it is queried again.</summary>
     private static readonly TimeSpan s_age = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a reader waits if there was none for a while. Others get the latest status at once.</summary>
+    /// <summary>How long a reader waits for new statuses if the cache is empty or stale. Otherwise it gets the cached
+    /// statuses at once.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
     private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromSeconds(3) };
@@ -35,7 +36,7 @@ internal sealed class MemberStatuses(NodeContext context)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
 
-            // A silent member must not hide the answers of the others.
+            // Return partial results, so that an unresponsive member does not hide the other responses.
             return _arriving.UnionBy(_latest, static sample => sample.Key).ToDictionary();
         }
 
@@ -79,7 +80,7 @@ internal sealed class MemberStatuses(NodeContext context)
             }
             catch (Exception exception) when (exception is CallFailedException or ObjectDisposedException)
             {
-                // The report shows the member without figures.
+                // The report shows the member without statistics.
             }
         }).ConfigureAwait(false);
         _latestAt = _time.GetTimestamp();
@@ -87,14 +88,14 @@ internal sealed class MemberStatuses(NodeContext context)
     }
 }
 
-/// <summary>A status of a member.</summary>
+/// <summary>A member's status for the cluster report, with its previous status for computing rates.</summary>
 /// <param name="Status">The status.</param>
 /// <param name="At">The timestamp of its arrival.</param>
 /// <param name="RoundTrip">How long the member took to send it.</param>
-/// <param name="Before">Its status before that; null if this is the first.</param>
+/// <param name="Before">The previous status; null if this is the first.</param>
 internal sealed record MemberSample(NodeStatus Status, long At, TimeSpan RoundTrip, NodeStatus? Before)
 {
-    /// <summary>Returns how fast a total has grown between both; null if there is one only.</summary>
+    /// <summary>Returns a counter's growth per second since the previous status; null if there is none.</summary>
     public double? RateOf(Func<NodeTotals, long> total)
     {
         double seconds = Before is null ? 0 : (Status.Uptime - Before.Uptime).TotalSeconds;

@@ -4,11 +4,12 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Sends a message to all members by gossip, which they confirm directly. Thread-safe.</summary>
+/// <summary>Tests gossip by sending a message to all members, which acknowledge it by a direct call.
+/// Thread-safe.</summary>
 internal sealed class TestMessages(NodeContext context)
 {
-    /// <summary>How many members confirm a message. If there are more, each does so with the chance that gives this
-    /// number.</summary>
+    /// <summary>The target number of acknowledgements. In a larger cluster, members acknowledge at random: with 1,000
+    /// members, each has a probability of 0.2.</summary>
     private const int ConfirmationLimit = 200;
 
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
@@ -21,7 +22,7 @@ internal sealed class TestMessages(NodeContext context)
     private readonly RateLimit _confirmed = new(context.Options.TimeProvider, limit: 10, s_second);
     private long _latest;
 
-    /// <summary>Sends a message and waits until all members have confirmed it, or for five seconds.</summary>
+    /// <summary>Sends a message and waits up to five seconds for all members to acknowledge it.</summary>
     /// <exception cref="CallRefusedException">The last message was sent less than a second ago.</exception>
     public async ValueTask<TestMessageResult> SendAsync(CancellationToken cancellationToken)
     {
@@ -68,7 +69,7 @@ internal sealed class TestMessages(NodeContext context)
                 : [.. confirmed[false].Select(static member => new TestMessageMissing(member.Id, member.Name))]);
     }
 
-    /// <summary>Confirms a message of another node to it.</summary>
+    /// <summary>Acknowledges another node's test message.</summary>
     public async ValueTask<bool> ConfirmAsync(
         TestMessage message, CallContext call, CancellationToken cancellationToken)
     {
@@ -84,7 +85,7 @@ internal sealed class TestMessages(NodeContext context)
             .ConfigureAwait(false);
     }
 
-    /// <summary>Takes the confirmation of another node.</summary>
+    /// <summary>Records another node's acknowledgement.</summary>
     public bool Take(TestReceipt receipt, in CallContext call)
     {
         if (!_running.TryGetValue(receipt.Number, out Collection? collection)
@@ -102,7 +103,7 @@ internal sealed class TestMessages(NodeContext context)
         return true;
     }
 
-    /// <summary>The confirmations of one message.</summary>
+    /// <summary>The acknowledgements received for one test message.</summary>
     private sealed record Collection(long Start, HashSet<NodeId> Members)
     {
         public ConcurrentDictionary<NodeId, (int Hops, TimeSpan Delay)> Receipts { get; } = new();
@@ -111,12 +112,12 @@ internal sealed class TestMessages(NodeContext context)
     }
 }
 
-/// <summary>A test message on the wire.</summary>
+/// <summary>The message that a node sends to all members to test gossip.</summary>
 /// <param name="Number">Tells the messages of a sender apart.</param>
-/// <param name="Share">The chance with which a receiver confirms it.</param>
+/// <param name="Share">The probability that a receiver acknowledges the message.</param>
 internal sealed record TestMessage(long Number, double Share);
 
-/// <summary>The confirmation of a test message on the wire.</summary>
+/// <summary>A member's acknowledgement of a gossip test message.</summary>
 /// <param name="Number">The message's number.</param>
 /// <param name="Hops">How many hops it made.</param>
 internal sealed record TestReceipt(long Number, int Hops);

@@ -1,8 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Records a node's traffic of the last ten minutes, from the first reader on. Thread-safe.</summary>
-/// <param name="time">The node's clock.</param>
-/// <param name="readTotals">Reads the node's totals.</param>
+/// <summary>Records the last ten minutes of a node's traffic for cluster reports. Sampling starts with the first read.
+/// Thread-safe.</summary>
 internal sealed class TrafficHistory(TimeProvider time, Func<NodeTotals> readTotals) : IDisposable
 {
     private const int SpanLimit = 120;

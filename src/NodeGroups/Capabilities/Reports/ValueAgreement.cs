@@ -2,7 +2,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Compares what the members of a group report about its shared values.</summary>
+/// <summary>Summarizes, for the cluster report, how many members of each group have identical shared values.</summary>
 internal static class ValueAgreement
 {
     /// <summary>Returns the summary of each group in which a member has values.</summary>

@@ -3,7 +3,8 @@ namespace NodeGroups.Runtime;
 /// <summary>Describes which versions the members of a cluster run.</summary>
 internal static class VersionSummary
 {
-    /// <summary>Returns a sentence about the versions of the application, and of the library if they differ.</summary>
+    /// <summary>Returns a sentence about the application's versions, and about the library's versions if they
+    /// differ.</summary>
     /// <param name="members">The latest status of each member; null for those that have not answered.</param>
     /// <returns>For example <c>3 nodes run 1.2.0, 1 runs 1.1.0</c>. Empty if no member reports a version.</returns>
     public static string Describe(IReadOnlyCollection<NodeStatus?> members)
