@@ -3,7 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>One callback of this node.</summary>
+/// <summary>A remote callback that this node has registered: its handler, and the time at which its lease
+/// expires.</summary>
 internal sealed class CallbackEntry(Handler handler)
 {
     public Handler Handler { get; } = handler;

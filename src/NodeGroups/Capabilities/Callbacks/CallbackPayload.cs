@@ -5,10 +5,11 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>The argument of a callback on the wire: a JSON array of the secret and the application's value.</summary>
+/// <summary>Writes and reads the argument of a remote callback: a JSON array of the callback's secret and the
+/// application's value.</summary>
 internal static class CallbackPayload
 {
-    /// <summary>The bytes within which the secret ends, however it is escaped.</summary>
+    /// <summary>The number of leading bytes that must contain the whole secret, even if it is escaped.</summary>
     private const int SecretLimit = 256;
 
     /// <summary>Writes the array. The array does not count as a level of the value's JSON.</summary>
@@ -37,7 +38,7 @@ internal static class CallbackPayload
         secret = null;
         try
         {
-            // The rest is the application's, and may be long: an exception would quote it.
+            // Parse only the start: the rest is application data, which may be long, and an exception would quote it.
             ReadOnlySpan<byte> start = payload.Span[..Math.Min(payload.Length, SecretLimit)];
             Utf8JsonReader reader = new(start, isFinalBlock: false, default);
             if (reader.Read() && reader.TokenType == JsonTokenType.StartArray

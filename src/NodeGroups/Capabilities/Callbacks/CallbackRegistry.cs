@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The callbacks of one node. Deletes expired ones every 30 seconds.</summary>
+/// <summary>Creates, invokes and serves a node's remote callbacks, which other nodes call by a token. It deletes
+/// expired callbacks every 30 seconds.</summary>
 internal sealed class CallbackRegistry : ICallbackRegistry, IDisposable
 {
     public const string MethodName = ReservedNames.InvokeCallback;

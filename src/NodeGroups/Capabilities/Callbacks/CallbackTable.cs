@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The callbacks of one node by their secrets. Remembers why callbacks ended, up to the same limit, for
-/// callers that are late. Thread-safe.</summary>
+/// <summary>Stores a node's remote callbacks by their secrets. It also remembers whether the last
+/// <paramref name="limit"/> removed callbacks expired or were revoked, so that late callers get the reason.
+/// Thread-safe.</summary>
 internal sealed class CallbackTable(int limit)
 {
     private readonly Lock _lock = new();
