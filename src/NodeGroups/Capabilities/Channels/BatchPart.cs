@@ -2,12 +2,9 @@ using System.Buffers.Binary;
 
 namespace NodeGroups.Channels;
 
-/// <summary>A message in a batch, or a piece of one that spans batches.</summary>
-/// <remarks>On the wire, four bytes precede it: its length times 4, plus 1 if it is first, plus 2 if it is
-/// last.</remarks>
-/// <param name="Bytes">Its bytes.</param>
-/// <param name="IsFirst">Whether a message starts with it.</param>
-/// <param name="IsLast">Whether a message ends with it.</param>
+/// <summary>A channel message inside a batch, or a fragment of a message that spans several batches.</summary>
+/// <remarks>On the wire, a four-byte header holds the length times 4, plus 1 for a first part, plus 2 for a last
+/// part.</remarks>
 internal readonly record struct BatchPart(ReadOnlyMemory<byte> Bytes, bool IsFirst, bool IsLast)
 {
     public const int HeaderBytes = sizeof(uint);

@@ -1,15 +1,15 @@
 namespace NodeGroups.Channels;
 
-/// <summary>The messages that a node's channels have dropped. Thread-safe.</summary>
+/// <summary>Counts the messages that a node's channels have dropped. Thread-safe.</summary>
 internal sealed class ChannelDrops
 {
     private long _unconfirmed;
     private long _closed;
 
-    /// <summary>Gets the number of those whose member did not confirm them in time.</summary>
+    /// <summary>Gets the number of messages that were not acknowledged in time.</summary>
     public long Unconfirmed => Volatile.Read(ref _unconfirmed);
 
-    /// <summary>Gets the number of those whose member had closed the channel.</summary>
+    /// <summary>Gets the number of messages whose recipient had closed the channel.</summary>
     public long Closed => Volatile.Read(ref _closed);
 
     public void OnUnconfirmed(int messages) => Interlocked.Add(ref _unconfirmed, messages);

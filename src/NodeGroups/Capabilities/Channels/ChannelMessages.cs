@@ -1,9 +1,9 @@
 namespace NodeGroups.Channels;
 
-/// <summary>What a request of a channel is for. The numbers are on the wire.</summary>
+/// <summary>The kind of a channel request. The numbers are on the wire.</summary>
 internal enum ChannelRequestKind
 {
-    /// <summary>Introduces the sender, and asks what has arrived. It carries the sender's name.</summary>
+    /// <summary>Introduces the sender by name, and requests the number of the next expected batch.</summary>
     Greeting = 0,
 
     Batch = 1,
@@ -11,28 +11,28 @@ internal enum ChannelRequestKind
     /// <summary>The sender has closed the channel.</summary>
     Goodbye = 2,
 
-    /// <summary>A batch that is sent before the one ahead of it is confirmed. It waits for its turn, and never shows a
-    /// gap. Release 0.1.1443 does not know it.</summary>
+    /// <summary>A pipelined batch, sent before its predecessor is acknowledged. The receiver waits for the predecessor
+    /// instead of reporting a gap. Release 0.1.1443 does not support this kind.</summary>
     FollowingBatch = 3,
 }
 
-/// <summary>How a node answers a request of a channel. The numbers are on the wire.</summary>
+/// <summary>The status in the reply to a channel request. The numbers are on the wire.</summary>
 internal enum ChannelAnswer
 {
     Open = 0,
 
-    /// <summary>The receiver still reads or lacks an earlier batch, so this request was not taken.</summary>
+    /// <summary>The request was not accepted, because the receiver still reads or lacks an earlier batch.</summary>
     Reading = 1,
 
-    /// <summary>The node has no link to the sender, which has to greet it.</summary>
+    /// <summary>The node has no link to the sender, which must send a greeting first.</summary>
     Unknown = 2,
 
     Closed = 3,
 }
 
-/// <summary>A request from one end of a link to the other.</summary>
-/// <remarks>Each end has a <em>token</em>, which is greater than those of the node's earlier links. So the other end
-/// notices when a node has opened the channel again or has given a link up, and can tell late requests.</remarks>
+/// <summary>A greeting, batch or goodbye that one end of a channel's link sends to the other end.</summary>
+/// <remarks>Each end has a <em>token</em>, an epoch number that is greater than the tokens of the node's earlier links.
+/// It lets the other end detect a reopened channel, an abandoned link, and stale requests.</remarks>
 /// <param name="Channel">The channel's name.</param>
 /// <param name="Kind">What the request is for.</param>
 /// <param name="SenderToken">The token of the sender's end.</param>
@@ -50,14 +50,15 @@ internal sealed record ChannelRequest(
     public bool IsBatch => Kind is ChannelRequestKind.Batch or ChannelRequestKind.FollowingBatch;
 }
 
-/// <param name="Answer">How the node answers.</param>
-/// <param name="Token">The token of its end; 0 if it has no link.</param>
-/// <param name="Expected">The number of the batch that it needs next.</param>
-/// <param name="Progress">The parts that its receiver has read, which shows that a slow one is not stuck.</param>
-/// <param name="NewMembers">After a greeting, the members that the node has met only just now; otherwise null.</param>
+/// <summary>The reply to a <see cref="ChannelRequest"/>, which acknowledges the batches received so far.</summary>
+/// <param name="Answer">The status.</param>
+/// <param name="Token">The token of the replying end; 0 if it has no link.</param>
+/// <param name="Expected">The number of the next expected batch.</param>
+/// <param name="Progress">The number of parts read, which shows that a slow receiver is not stuck.</param>
+/// <param name="NewMembers">After a greeting, the members whose links are new; otherwise null.</param>
 internal sealed record ChannelReply(
     ChannelAnswer Answer, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null)
 {
-    /// <summary>Gets whether the node takes following batches. It says so after a greeting.</summary>
+    /// <summary>Gets whether the node accepts pipelined batches. Only replies to greetings set it.</summary>
     public bool AllowsFollowing { get; init; }
 }

@@ -5,16 +5,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Channels;
 
-/// <summary>The method that carries all channels, with its formats.</summary>
+/// <summary>The built-in RPC method that carries the traffic of all channels, and its wire formats.</summary>
 internal static class ChannelMethods
 {
-    /// <summary>The most bytes of a request besides its body.</summary>
+    /// <summary>The maximum size of a request without its body.</summary>
     public const int HeaderBytes = NameRules.LengthLimit + 40;
 
     public static RpcMethod<ChannelRequest, ChannelReply> Send { get; } =
         new("nodegroups.channels.send", new RequestFormat(), new ReplyFormat());
 
-    /// <summary>Writes a request into an array of the pool, which the caller returns.</summary>
+    /// <summary>Writes a request into a pooled array, which the caller returns.</summary>
     public static ArraySegment<byte> WritePooled(ChannelRequest request)
     {
         byte[] buffer = BufferPool.Shared.Rent(HeaderBytes + request.Body.Length);

@@ -8,8 +8,9 @@ namespace NodeGroups.Channels;
 internal sealed record LinkSnapshot(
     IReadOnlyDictionary<NodeId, ChannelLink> Links, Member[] Members, Member[] Recipients);
 
-/// <summary>Decides to which nodes a channel has links, and which of them are its members. Thread-safe.</summary>
-/// <remarks>A link starts when a node comes into view or greets this one. It ends when the node has no channel, has
+/// <summary>Decides which nodes a channel has links to, and which of those nodes are members of the channel.
+/// Thread-safe.</summary>
+/// <remarks>A link starts when a node comes into view or greets this node. It ends when the node lacks the channel, has
 /// left, has been replaced at its address, or has been out of view for a minute.</remarks>
 /// <param name="context">The node.</param>
 /// <param name="options">The channel's options.</param>
@@ -25,7 +26,7 @@ internal sealed class ChannelRoster(
     private readonly Lock _lock = new();
     private readonly SortedDictionary<NodeId, Entry> _entries = [];
 
-    /// <summary>The members that were absent without a link. If one returns, its messages have a gap.</summary>
+    /// <summary>The absent members that have no link. If such a member returns, a gap is reported.</summary>
     private readonly HashSet<NodeId> _givenUp = [];
     private volatile LinkSnapshot _snapshot = new(new Dictionary<NodeId, ChannelLink>(), [], []);
     private GroupView? _view;
@@ -48,7 +49,7 @@ internal sealed class ChannelRoster(
         /// <summary>The link has ended, because the node has left or lacks the channel.</summary>
         Closed,
 
-        /// <summary>The link has ended in the node's absence, or with this node's channel.</summary>
+        /// <summary>The link was abandoned, because the node stayed absent or this node closed the channel.</summary>
         GivenUp,
     }
 
@@ -65,7 +66,7 @@ internal sealed class ChannelRoster(
                 _entries.GetValueOrDefault(member.Id)?.HasClosed = true;
             }
 
-            // One that had no channel may open it behind a cut, and drop what it has queued for this node.
+            // A node without the channel may open it during a partition, and then drop its messages for this node.
             foreach (Member member in change.Failed.Where(member => !_entries.ContainsKey(member.Id)))
             {
                 RememberGivenUp(member.Id);
@@ -80,7 +81,7 @@ internal sealed class ChannelRoster(
         }
     }
 
-    /// <summary>Returns the link of a node that greets this one; null if the channel closes.</summary>
+    /// <summary>Returns the link to the sender of a greeting; null if the channel is closing.</summary>
     /// <exception cref="CallRefusedException">Too many nodes out of view have links.</exception>
     public ChannelLink? OnGreeting(ChannelRequest greeting, in CallContext call)
     {
@@ -129,7 +130,7 @@ internal sealed class ChannelRoster(
         }
     }
 
-    /// <summary>Waits until each of these nodes has had a link or a place in the view. For the opening alone.</summary>
+    /// <summary>Waits until each node has had a link or been in view. Used only while the channel opens.</summary>
     public Task WhenSeenAsync(IEnumerable<NodeId> nodes)
     {
         lock (_lock)
@@ -141,8 +142,8 @@ internal sealed class ChannelRoster(
         }
     }
 
-    /// <summary>Records the end of the opening. A node that has not answered may still think that this one has no channel, and
-    /// leave it out of its messages.</summary>
+    /// <summary>Records that the channel has opened. A node that has not replied may still assume that this node lacks
+    /// the channel, and send it nothing.</summary>
     public void OnOpened()
     {
         lock (_lock)
@@ -172,7 +173,7 @@ internal sealed class ChannelRoster(
             report.OnDropped(link.Member, link.Outbox.Address(token));
             if (_givenUp.Remove(link.Member.Id) || earlier != 0 || entry.HasMissedOpening)
             {
-                // One end has started again and dropped what it had queued, or the other has not known this one.
+                // One end has restarted and dropped its queue, or the other end did not know that this end was open.
                 link.Inbox.Report(entry.IsMember ? LinkLoss.Member : LinkLoss.None, hasGap: true);
             }
 
@@ -208,8 +209,8 @@ internal sealed class ChannelRoster(
         }
     }
 
-    /// <summary>Starts no further link, and lets each send what it has, and then its goodbye.</summary>
-    /// <returns>A task that completes when all links have ended, but for those that have had their time in a flush.</returns>
+    /// <summary>Starts no further links, and lets each link send its queued messages and a goodbye.</summary>
+    /// <returns>A task that completes when all links have ended, except links whose flush has timed out.</returns>
     public Task HandOverAsync()
     {
         lock (_lock)
@@ -259,7 +260,7 @@ internal sealed class ChannelRoster(
         int messages = link.End();
         if (entry.HasClosed)
         {
-            // What was queued for a node that never had the channel was meant for no one.
+            // Messages for a node that never had the channel do not count as dropped.
             report.OnUnwanted(link.Outbox.ReceiverToken == 0 ? 0 : messages);
             return;
         }
@@ -278,7 +279,7 @@ internal sealed class ChannelRoster(
         _givenUp.Add(member);
     }
 
-    /// <summary>Reports every change after which no answer can come, so that no question outlives its link.</summary>
+    /// <summary>Reports each change after which no reply can arrive, so that no request outlives its link.</summary>
     private static void SetStanding(Entry entry, LinkStanding standing)
     {
         LinkLoss loss = (entry.Standing, standing) switch
@@ -325,7 +326,7 @@ internal sealed class ChannelRoster(
             }
         }
 
-        // First the lists, then the reports: whoever has read a member from the lists must still hear of its loss.
+        // Publish before reporting, so that code that has read a member from the lists is notified of its loss.
         _snapshot = new LinkSnapshot(
             kept.ToDictionary(static one => one.Entry.Link.Member.Id, static one => one.Entry.Link),
             [.. kept.Where(static one => one.Standing == LinkStanding.Member).Select(static one => one.Entry.Link.Member)],
@@ -374,7 +375,8 @@ internal sealed class ChannelRoster(
 
         public bool HasMissedOpening { get; set; }
 
-        /// <summary>Gets or sets the flush whose wait is over. It is incomplete while the node still lacks those messages.</summary>
+        /// <summary>Gets or sets the last awaited flush. It is incomplete if it timed out and the node still lacks
+        /// messages.</summary>
         public Task OverdueFlush { get; set; } = Task.CompletedTask;
 
         public bool WasInView { get; set; }

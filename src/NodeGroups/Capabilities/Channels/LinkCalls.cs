@@ -2,21 +2,21 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Channels;
 
-/// <summary>The calls of a link that are under way, and whether a further batch may follow them. For the link's loop
-/// alone.</summary>
+/// <summary>The send window of a channel's link. It tracks the calls in flight, and decides whether another batch may
+/// be pipelined behind them. Only the link's loop may use it.</summary>
 internal sealed class LinkCalls(TimeProvider time)
 {
-    /// <summary>A round trip has room for one batch that is not full in each such time. On a short one, it is cheaper
-    /// to let messages gather until the answer comes.</summary>
+    /// <summary>One partly filled batch may be pipelined per this much round-trip time, so two at 8 ms. On a short
+    /// round trip, it is cheaper to collect messages until the reply arrives.</summary>
     private static readonly TimeSpan s_gatherTime = TimeSpan.FromMilliseconds(4);
 
-    /// <summary>The same for full batches. More would gain little, and probes wait behind them if the link slows
-    /// down.</summary>
+    /// <summary>One full batch may be pipelined per this much round-trip time. More would gain little, and would delay
+    /// probes if the link slows down.</summary>
     private static readonly TimeSpan s_fullBatchTime = TimeSpan.FromMilliseconds(1);
 
     private readonly Queue<Call> _calls = new();
 
-    /// <summary>It starts below the size of a full batch, which is therefore alone on an unknown link.</summary>
+    /// <summary>The window starts smaller than a full batch, so an unmeasured link sends full batches singly.</summary>
     private readonly DelayWindow _window =
         new(ChannelLimits.BatchBytes / 2, ChannelLimits.BatchBytes / 2, ChannelLimits.PacingBytes);
 
@@ -26,19 +26,19 @@ internal sealed class LinkCalls(TimeProvider time)
 
     public int Count => _calls.Count;
 
-    /// <summary>Gets or sets whether the member takes <see cref="ChannelRequestKind.FollowingBatch"/>.</summary>
+    /// <summary>Gets or sets whether the member accepts <see cref="ChannelRequestKind.FollowingBatch"/>.</summary>
     public bool AllowsFollowing { get; set; }
 
-    /// <summary>Gets the time-out of the next call, which has to wait for those before it.</summary>
+    /// <summary>Gets the timeout of the next call, which allows for the calls ahead of it.</summary>
     public TimeSpan NextTimeout => Count == 0 ? ChannelLimits.Call : ChannelLimits.Stall * (Count + 1);
 
-    /// <summary>Gets the reply to the oldest call; null if none comes in the time of one call.</summary>
+    /// <summary>Gets the reply to the oldest call; null if none arrives within one call's timeout.</summary>
     public Task<ChannelReply?> OldestReply => _oldestReply ??=
         _calls.Peek().Request.Kind == ChannelRequestKind.FollowingBatch
             ? LimitAsync(_calls.Peek().Reply)
             : _calls.Peek().Reply;
 
-    /// <summary>Gets the batch that may be sent behind the calls; null for none.</summary>
+    /// <summary>Gets the batch that may be pipelined next; null for none.</summary>
     public FollowingBatch? Following =>
         AllowsFollowing && _latest is { IsBatch: true } && Count is > 0 and < ChannelLimits.BatchesUnderway
         && _bytes < _window.Bytes && _window.RoundTrip >= Count * s_fullBatchTime
@@ -59,7 +59,7 @@ internal sealed class LinkCalls(TimeProvider time)
         Call call = _calls.Dequeue();
         if (wasAnswered)
         {
-            // A window that is not used says nothing about what the link can carry.
+            // An underused window says nothing about the link's capacity.
             _window.OnAnswer(2 * _bytes >= _window.Bytes ? call.Bytes : 0, time.GetElapsedTime(call.SentAt));
         }
 
@@ -68,7 +68,7 @@ internal sealed class LinkCalls(TimeProvider time)
         return call.Request;
     }
 
-    /// <summary>Abandons the calls, which end by themselves, and forgets what the link has carried.</summary>
+    /// <summary>Abandons the calls, which end by themselves, and shrinks the window.</summary>
     public void Reset()
     {
         _calls.Clear();
@@ -86,8 +86,8 @@ internal sealed class LinkCalls(TimeProvider time)
     private readonly record struct Call(ChannelRequest Request, int Bytes, long SentAt, Task<ChannelReply?> Reply);
 }
 
-/// <summary>The batch that may be sent before the earlier ones are confirmed.</summary>
-/// <param name="ReceiverToken">The end to which those were sent.</param>
+/// <summary>Identifies a channel batch that may be sent before the earlier batches are acknowledged.</summary>
+/// <param name="ReceiverToken">The end to which the earlier batches were sent.</param>
 /// <param name="Sequence">Its number.</param>
-/// <param name="MustBeFull">Whether it waits until it takes no more messages.</param>
+/// <param name="MustBeFull">Whether the batch may be sent only when it is full.</param>
 internal readonly record struct FollowingBatch(ulong ReceiverToken, ulong Sequence, bool MustBeFull);

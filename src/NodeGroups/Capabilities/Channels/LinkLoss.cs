@@ -1,16 +1,16 @@
 namespace NodeGroups.Channels;
 
-/// <summary>Why the other end of a link will not answer.</summary>
+/// <summary>Why the other end of a channel's link will not reply.</summary>
 internal enum LinkLoss
 {
     None,
 
-    /// <summary>It is no member, and has failed.</summary>
+    /// <summary>The node was not a member of the channel, and has failed.</summary>
     Failed,
 
-    /// <summary>It is no member, and has left or lacks the channel.</summary>
+    /// <summary>The node was not a member of the channel, and has left or lacks the channel.</summary>
     Closed,
 
-    /// <summary>It was a member.</summary>
+    /// <summary>The node was a member of the channel, and has stopped being one.</summary>
     Member,
 }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about channels: 1800 to 1819.</summary>
+/// <summary>Log events about channels: 1800 to 1819.</summary>
 internal static partial class ChannelLog
 {
     /// <remarks>This is also logged a minute after a member crashes. See
