@@ -1,15 +1,16 @@
 namespace NodeGroups.Owners;
 
-/// <summary>Checks every second that enough members of a group answer this node.</summary>
-/// <remarks>The view alone is too slow for that. A node that was paused, or whose probes fail, doubts itself rather
-/// than the others, and can keep them in view for a minute while they take over its keys.</remarks>
+/// <summary>Checks every second that enough members of a group reply, so that an isolated node stops its
+/// jobs.</summary>
+/// <remarks>The view alone reacts too slowly. A node that was paused, or whose probes fail, suspects its own health
+/// first. It can keep the other members in view for a minute while they take over its keys.</remarks>
 /// <param name="self">This node.</param>
 /// <param name="group">The group.</param>
 /// <param name="peers">The other members.</param>
-/// <param name="minimum">The members that the work needs, with this node.</param>
+/// <param name="minimum">The number of members that the jobs need, including this node.</param>
 internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, int minimum)
 {
-    /// <summary>The rounds in a row that must fail, so that a short stall stops no work.</summary>
+    /// <summary>The consecutive rounds that must fail, so that a short stall stops no job.</summary>
     private const int FailuresLimit = 2;
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
@@ -18,8 +19,8 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
     private int _failures;
     private bool _isOutOfContact;
 
-    /// <param name="onResult">Gets the number of members in contact, with this node, while they are too few; and null
-    /// when they are enough again.</param>
+    /// <param name="onResult">Receives the number of members in contact, including this node, when it falls below the
+    /// minimum, and null when it recovers.</param>
     /// <param name="time">The clock.</param>
     /// <param name="stop">Ends the checks.</param>
     public async Task RunAsync(Action<int?> onResult, TimeProvider time, CancellationToken stop)
@@ -30,7 +31,7 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
             await tick.ConfigureAwait(false);
             tick = Task.Delay(s_interval, time, stop);
 
-            // With too few in view, no work runs anyway.
+            // With too few members in view, no job runs anyway.
             GroupView view = group.View;
             if (view.Members.Count < minimum)
             {
@@ -48,7 +49,8 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
         }
     }
 
-    /// <summary>Asks as many as are needed, first those that answered last time, and the rest if one fails.</summary>
+    /// <summary>Calls only as many members as needed, preferring the last responders. If one fails, calls the
+    /// rest.</summary>
     private async Task<int> CountAnswersAsync(GroupView view)
     {
         Member[] others =
@@ -63,7 +65,7 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
         return _answered.Count;
     }
 
-    /// <returns>Those that have answered.</returns>
+    /// <returns>The members that replied.</returns>
     private async Task<IEnumerable<NodeId>> AskAsync(Member[] members)
     {
         ulong[]?[] answers =

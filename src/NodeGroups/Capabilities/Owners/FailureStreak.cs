@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Owners;
 
-/// <summary>The runs of the work on one key that have failed in a row on this node. Thread-safe.</summary>
-/// <remarks>It outlasts claims, so that work which moves away and back is not tried more often.</remarks>
+/// <summary>Tracks the consecutive failures of one key's job on this node, and computes its exponential backoff.
+/// Thread-safe.</summary>
+/// <remarks>The streak survives changes of ownership, so that a job that moves away and back is not retried more
+/// often.</remarks>
 internal sealed class FailureStreak(TimeProvider time)
 {
     private const int PersistentCount = 3;
@@ -15,10 +17,10 @@ internal sealed class FailureStreak(TimeProvider time)
     private int _count;
     private TimeSpan _pause;
 
-    /// <summary>Gets how long the last run that has failed had lasted.</summary>
+    /// <summary>Gets the duration of the last failed run.</summary>
     public TimeSpan LastRun { get; private set; }
 
-    /// <summary>Gets the rest of the pause after the last failure.</summary>
+    /// <summary>Gets the remaining backoff delay.</summary>
     public TimeSpan PauseLeft
     {
         get
@@ -30,7 +32,7 @@ internal sealed class FailureStreak(TimeProvider time)
         }
     }
 
-    /// <summary>Gets whether the work keeps failing.</summary>
+    /// <summary>Gets whether the job keeps failing.</summary>
     public bool IsPersistent
     {
         get
@@ -43,8 +45,8 @@ internal sealed class FailureStreak(TimeProvider time)
         }
     }
 
-    /// <summary>Gets whether the present run is well past the point at which the last one failed. A job with a timer
-    /// fails only at its first tick.</summary>
+    /// <summary>Gets whether the current run has lasted well beyond the last failed run. A job with a timer may fail
+    /// only at its first tick.</summary>
     public bool IsPastLastFailure
     {
         get
@@ -68,7 +70,7 @@ internal sealed class FailureStreak(TimeProvider time)
         }
     }
 
-    /// <summary>Records a run that has not failed. One that was cancelled early proves nothing.</summary>
+    /// <summary>Records a run that did not fail. A run that was cancelled early does not end the streak.</summary>
     public void OnEnded(bool wasCancelled)
     {
         lock (_lock)

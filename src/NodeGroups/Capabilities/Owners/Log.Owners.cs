@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about the owners of keys: 1750 to 1769.</summary>
+/// <summary>Log events about the owners of keys: 1750 to 1769.</summary>
 internal static partial class OwnerLog
 {
     [LoggerMessage(1750, LogLevel.Information, "This node owns {Owned} of {Keys} keys in group {Group}.")]

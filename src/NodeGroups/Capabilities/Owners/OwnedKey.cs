@@ -5,8 +5,9 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>The work on one key. A claim lasts while this node owns the key without a break.</summary>
-/// <remarks>One caller at a time claims and releases. Any thread may read whether the key is held.</remarks>
+/// <summary>Runs the job for one key while this node owns the key, and restarts it after failures. A <em>claim</em> is
+/// one uninterrupted period of ownership.</summary>
+/// <remarks>Calls that claim or release the key must not overlap. Any thread may read <see cref="IsHeld"/>.</remarks>
 internal sealed class OwnedKey(
     string key, Func<string, CancellationToken, Task> work, TakeOver takeOver, TimeProvider time, OwnerReport report)
 {
@@ -17,8 +18,8 @@ internal sealed class OwnedKey(
 
     public ulong Hash { get; } = OwnerHash.Of(key);
 
-    /// <summary>Gets whether work runs, or may start without asking the other members again.</summary>
-    /// <remarks>A claim counts before it asks anyone. So of two members that claim a key and ask each other, at least
+    /// <summary>Gets whether the job runs, or may start without another query to the other members.</summary>
+    /// <remarks>A claim counts before this node queries anyone. So if two members claim a key concurrently, at least
     /// one waits.</remarks>
     public bool IsHeld => Volatile.Read(ref _runningClaims) > 0;
 
@@ -26,24 +27,24 @@ internal sealed class OwnedKey(
 
     public bool IsClaimed => _claim is not null;
 
-    /// <summary>Gets whether the work has failed since the key was claimed, and not only before.</summary>
+    /// <summary>Gets whether the job has failed during the current claim.</summary>
     public bool HasFailedInClaim => _claim is { FirstFailure: not null };
 
-    /// <summary>Gets the time since the first failure in this claim. It is zero before that, and while a run gets
-    /// further than the last one.</summary>
+    /// <summary>Gets the time since the first failure in this claim. It is zero before that failure, and while a run
+    /// outlasts the last failed run.</summary>
     public TimeSpan FailingTime => _claim is { FirstFailure: { } first } && !Failures.IsPastLastFailure
         ? time.GetElapsedTime(first.Value)
         : TimeSpan.Zero;
 
     public FailureStreak Failures { get; } = new(time);
 
-    /// <summary>Gets what to call after each run that has failed.</summary>
+    /// <summary>Gets the callback for each failed run.</summary>
     public required Action<FailureStreak> OnFailed { get; init; }
 
-    /// <summary>Gets a task that completes when the work of all claims so far has ended. It never fails.</summary>
+    /// <summary>Gets a task that completes when the jobs of all claims so far have ended. It never fails.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Starts the work after the hand-over, unless the key is claimed already.</summary>
+    /// <summary>Starts the job after the hand-over, unless the key is claimed already.</summary>
     public void Claim()
     {
         if (_claim is null)
@@ -55,7 +56,7 @@ internal sealed class OwnedKey(
         }
     }
 
-    /// <summary>Cancels the work, as this node no longer owns the key.</summary>
+    /// <summary>Cancels the job, because this node has lost the key.</summary>
     /// <returns>Whether the key was claimed.</returns>
     public bool Release()
     {
@@ -69,7 +70,7 @@ internal sealed class OwnedKey(
         return true;
     }
 
-    /// <summary>Cancels the work although this node owns the key. Work that has returned stays over.</summary>
+    /// <summary>Cancels the job although this node owns the key. A job that has returned will not run again.</summary>
     public void Suspend()
     {
         if (_claim is { HasReturned: false })
@@ -91,10 +92,10 @@ internal sealed class OwnedKey(
         CancellationToken stop = claim.Stop.Token;
         await takeOver.WaitAsync(key, Hash, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // There is no limit: within one node, work on a key never overlaps.
+        // This wait has no timeout, because a key's job must never run twice at once on one node.
         await previous.ConfigureAwait(false);
 
-        // If this method has thrown before, the work that it had started may still run.
+        // If this method threw earlier, the job that it started may still be running.
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _isWorking = false;
         while (true)
@@ -129,7 +130,7 @@ internal sealed class OwnedKey(
         }
     }
 
-    /// <returns>What the work has thrown; null if it has returned.</returns>
+    /// <returns>The job's exception; null if the job returned.</returns>
     private async Task<Exception?> TryWorkAsync(CancellationToken stop)
     {
         Task running = _running = Background.Run(() => work(key, stop));

@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>One call of <see cref="OwnerExtensions.RunOwnedAsync"/>: joins and leaves the group, follows its view, and
-/// claims and releases keys.</summary>
+/// <summary>Implements one call of <see cref="OwnerExtensions.RunOwnedAsync"/>. It joins and leaves the group, watches
+/// its view, and starts and stops each key's job as ownership changes.</summary>
 internal sealed class OwnedWork : IOwnedWork, IDisposable
 {
     private readonly Lock _lock = new();
@@ -25,13 +25,14 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     /// <summary>The last view that was applied; null while this node follows none.</summary>
     private GroupView? _view;
 
-    /// <summary>The members that answer this node, while they are too few.</summary>
+    /// <summary>The number of members in contact while it is below the minimum; otherwise null.</summary>
     private int? _inContact;
 
     /// <summary>The handle whose disposal leaves the group; null while this node is outside.</summary>
     private IGroup? _membership;
 
-    /// <summary>The length of the last run, while this node is outside because its work kept failing.</summary>
+    /// <summary>The duration of the last run, while this node stays out of the group because its jobs kept
+    /// failing.</summary>
     private TimeSpan? _failedRun;
 
     /// <summary>Ends <see cref="FollowViewAsync"/>.</summary>
@@ -66,7 +67,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             lock (_lock)
             {
-                // A node outside the group does not try, so it cannot know whether it would still fail.
+                // A node outside the group runs no job, so it cannot know whether its jobs would still fail.
                 return (_failedRun is not null && !_standby!.RunsElsewhere)
                     || _keys.Any(static key => key.IsClaimed && key.Failures.IsPersistent);
             }
@@ -154,7 +155,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             TimeSpan probation = FailsOnAllKeys || _inContact is not null ? TimeSpan.Zero : _probation.Length;
             OwnedKey[] claimed = Array.FindAll(_keys, static key => key.IsClaimed);
 
-            // Failures before the claim count, or a member whose turn has just started would pass for one that works.
+            // Failures before the claim count too, or a member that has just regained the job would appear healthy.
             if (claimed.Length > 0 && Array.TrueForAll(claimed, static key => key.Failures.IsPersistent)
                 && _view is not null && !_standby!.MayLeave(_view))
             {
@@ -165,7 +166,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         }
     }
 
-    /// <summary>Is a member whenever this node can work, until the work is to stop or the node has stopped.</summary>
+    /// <summary>Keeps this node in the group whenever it can run jobs, until cancellation or shutdown.</summary>
     private async Task TakePartAsync(INode node, CancellationToken cancellationToken)
     {
         using CancellationTokenSource either =
@@ -199,7 +200,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     }
 
     /// <summary>Applies each view, until this node resigns or has stopped.</summary>
-    /// <returns>The length of the failed run after which it has resigned; null if it has stopped.</returns>
+    /// <returns>The duration of the failed run that made this node resign; null if the node has stopped.</returns>
     private async Task<TimeSpan?> FollowViewAsync(CancellationToken cancellationToken)
     {
         using CancellationTokenSource resigned = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -240,7 +241,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             _view = view;
 
-            // A member has come for its turn. If this node stayed, it would keep the job or get it back.
+            // Another member has returned to try the failing job. If this node stayed, it would keep or regain the job.
             if (_keys is [var job] && job.FailingTime >= OwnerTimes.Turn)
             {
                 ResignIfFailing(job.Failures);
@@ -260,7 +261,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         }
     }
 
-    /// <summary>Resigns if all work here keeps failing, and the other members can take it.</summary>
+    /// <summary>Leaves the group if all jobs here keep failing, and the other members can take them over.</summary>
     private void ResignIfFailing(FailureStreak failures)
     {
         if (_view is not null && _failedRun is null && failures.IsPersistent && _standby?.MayLeave(_view) == true
@@ -321,7 +322,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
 
     private async Task LeaveAsync()
     {
-        // The work stops first: once this node has left, the next owner no longer asks it.
+        // The jobs stop first, because the next owner does not query a node that has left.
         await ReleaseAllAsync().ConfigureAwait(false);
         if (_membership is { } membership)
         {

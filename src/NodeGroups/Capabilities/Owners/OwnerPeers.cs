@@ -3,7 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>Asks the other members of a group which keys they hold, and answers them. Thread-safe.</summary>
+/// <summary>Sends and serves the requests by which the members of a group find out who still runs a key's job, and
+/// whether the owner's jobs are healthy. Thread-safe.</summary>
 internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport report, CancellationToken stop)
 {
     /// <summary>Takes the hashes of keys, and returns those that the member holds.</summary>
@@ -16,7 +17,7 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
 
     private static readonly CallOptions s_call = new() { Timeout = TimeSpan.FromSeconds(1.5) };
 
-    /// <summary>The time that a member has from joining the group until it runs the work.</summary>
+    /// <summary>How long a member may take to start the jobs after it joins the group.</summary>
     private static readonly TimeSpan s_startLimit = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -24,12 +25,12 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
 
     public int KeysPerCall => Math.Clamp(context.Runtime.PayloadLimit / (2 * sizeof(ulong)), 1, KeyHashFormat.Limit);
 
-    /// <summary>Answers the other members until the result is disposed.</summary>
+    /// <summary>Serves the queries for held keys until the result is disposed.</summary>
     public IDisposable Serve(Func<ulong, bool> isHeld) => context.Dispatcher.Handlers.Add(
         new Handler<ulong[], ulong[]>(s_held, (keys, _, _) => ValueTask.FromResult(keys.Where(isHeld).ToArray())),
         group.Name);
 
-    /// <summary>Answers the nodes that wait outside the group until the result is disposed.</summary>
+    /// <summary>Serves the queries for the <see cref="OwnerState"/> until the result is disposed.</summary>
     public IDisposable ServeState(Func<OwnerState> read) => context.Dispatcher.Handlers.Add(
         new Handler<ulong[], ulong[]>(
             s_probation,
@@ -37,11 +38,11 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
             permission: context.MembersAndTools),
         group.Name);
 
-    /// <returns>Null if the member has not answered, or runs 0.1.1443.</returns>
+    /// <returns>Null if the member did not reply, or runs release 0.1.1443.</returns>
     public async Task<OwnerState?> FindStateAsync(Member member) =>
         OwnerState.Read((await CallAsync(member, s_probation, []).ConfigureAwait(false)).Reply);
 
-    /// <returns>Those of the keys that the member holds; null if it has not answered.</returns>
+    /// <returns>The given keys that the member holds; null if it did not reply.</returns>
     public async Task<ulong[]?> FindHeldAsync(Member member, ulong[] keys)
     {
         (ulong[]? held, CallResult result) = await CallAsync(member, s_held, keys).ConfigureAwait(false);
@@ -53,17 +54,17 @@ internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerReport 
 
         return result switch
         {
-            // A node leaves the group, and refuses calls, only after its work.
+            // A node leaves the group, and refuses calls, only after its jobs have stopped.
             CallResult.UnknownGroup or CallResult.Stopping => [],
 
-            // It runs, and may be working.
+            // The member is alive, and may be running the jobs.
             CallResult.Busy => keys,
             _ => held,
         };
     }
 
-    /// <summary>Warns, once, if a member stays in the group without running the work: no one works on its
-    /// keys.</summary>
+    /// <summary>Warns once if a member stays in the group without running the jobs, which leaves its keys
+    /// unserved.</summary>
     public void Check(Member member)
     {
         GroupView view = group.View;

@@ -5,8 +5,9 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Owners;
 
-/// <summary>Logs what happens to the work in one group. Lines about single keys are limited, as thousands can fail
-/// together. Thread-safe, except for <see cref="OnView"/> and <see cref="OnResigned"/>.</summary>
+/// <summary>Logs what happens to the jobs that run on the owners of a group's keys. Entries about single keys are
+/// rate-limited, because thousands can fail together. Thread-safe, except for <see cref="OnView"/> and
+/// <see cref="OnResigned"/>.</summary>
 internal sealed class OwnerReport
 {
     private readonly ILogger _logger;
@@ -53,7 +54,7 @@ internal sealed class OwnerReport
         }
     }
 
-    /// <summary>Logs what cancelled work has thrown, unless it is the cancellation.</summary>
+    /// <summary>Logs the exception of a cancelled job, unless it is the cancellation.</summary>
     public void OnStopped(string key, Exception exception)
     {
         if (exception is not OperationCanceledException && _lines.TryAcquire())

@@ -1,15 +1,16 @@
 namespace NodeGroups.Owners;
 
-/// <summary>What the owner of a key answers a node that waits outside the group.</summary>
-/// <param name="Probation">How long a new node has to wait. Zero if a join disturbs no work.</param>
-/// <param name="Failing">Null unless all its work keeps failing and no member can take it over. Then the
-/// <see cref="OwnedKey.FailingTime"/>. A node of 0.1.1752 never reports it.</param>
+/// <summary>The health of a key owner's jobs. A node that waits outside the group requests it to decide when to
+/// join.</summary>
+/// <param name="Probation">How long a new node has to wait. Zero if a join would interrupt no job.</param>
+/// <param name="Failing">The <see cref="OwnedKey.FailingTime"/> if all jobs of the owner keep failing and no member can
+/// take them over; otherwise null. Release 0.1.1752 never reports it.</param>
 internal readonly record struct OwnerState(TimeSpan Probation, TimeSpan? Failing = null)
 {
-    /// <summary>Gets whether the owner has work that a join would disturb.</summary>
+    /// <summary>Gets whether the owner has healthy jobs that a join would interrupt.</summary>
     public bool IsWorking => Probation > TimeSpan.Zero && Failing is null;
 
-    /// <summary>Reads the seconds of the probation and, if they follow, the milliseconds of failing.</summary>
+    /// <summary>Reads the probation in seconds, and the optional failing time in milliseconds.</summary>
     public static OwnerState? Read(ulong[]? numbers)
     {
         if (numbers is not [var seconds, ..])

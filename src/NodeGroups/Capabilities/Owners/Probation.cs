@@ -2,23 +2,23 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Owners;
 
-/// <summary>How long a node must have run before it takes work on one instance from this one. The lock of
-/// <see cref="OwnedWork"/> guards it.</summary>
-/// <remarks>A process in a crash loop cannot know how long its predecessors lived. The member that got the work back
-/// from them does.</remarks>
+/// <summary>How long a new node must have been running before it may take over a single-instance job from this node.
+/// This keeps an instance in a crash loop from taking the job at each restart.</summary>
+/// <remarks>A restarted process cannot know how long its predecessors lived, so the member that regains the job sets
+/// the probation. If the probation was 30 s and the job was away for 10 s, the next is 2 * (30 + 10) = 80 s. The lock
+/// of <see cref="OwnedWork"/> guards this object.</remarks>
 internal sealed class Probation(TimeProvider time)
 {
     private readonly long _created = time.GetTimestamp();
     private TimeSpan _length = OwnerTimes.FirstProbation;
     private long? _displaced;
 
-    /// <summary>Gets the time. It is zero while no work can have started here.</summary>
+    /// <summary>Gets the probation. It is zero while no job can have started here.</summary>
     public TimeSpan Length => time.GetElapsedTime(_created) < OwnerTimes.Settling ? TimeSpan.Zero : _length;
 
-    /// <summary>Records that running work was cancelled for another owner.</summary>
+    /// <summary>Records that the running job was cancelled, because another member owns it.</summary>
     public void OnDisplaced() => _displaced ??= time.GetTimestamp();
 
-    /// <summary>Records that this node owns the work.</summary>
     public void OnOwning()
     {
         if (_displaced is { } since)

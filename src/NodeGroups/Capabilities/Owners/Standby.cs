@@ -3,28 +3,29 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>Lets a node wait outside the group of its work, so that it takes no key from a member that can do the
-/// work. Each wait ends as soon as the group has too few members.</summary>
-/// <remarks>The hash alone chooses among the members, also on nodes of 0.1.1443. So being a member has to mean being
-/// able to work.</remarks>
+/// <summary>Keeps a new node, or a node whose jobs keep failing, out of the jobs' group for a while, so that it takes
+/// no key from a healthy member.</summary>
+/// <remarks>Owners are chosen by hash alone, also in release 0.1.1443, so a node can avoid owning keys only by staying
+/// out of the group. Each wait ends as soon as the group has too few members.</remarks>
 /// <param name="context">The node.</param>
 /// <param name="group">The group.</param>
 /// <param name="peers">Its members.</param>
 /// <param name="keys">The hashes of all keys.</param>
-/// <param name="minimum">The members that the work needs.</param>
+/// <param name="minimum">The number of members that the jobs need.</param>
 internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peers, ulong[] keys, int minimum)
 {
-    /// <summary>How many times longer than one of its failed runs a node stays out, so that a job which fails only
-    /// after hours spends most of its time elsewhere.</summary>
+    /// <summary>A node stays out this many times as long as its failed run, so that a job that fails only after hours
+    /// spends most of its time elsewhere.</summary>
     private const int RunsPerAbsence = 10;
 
-    /// <summary>How many times longer a node stays out if there is only one key. Its return then relieves no member,
-    /// and interrupts the work.</summary>
+    /// <summary>Multiplies the absence if there is only one key, because a return then relieves no member and
+    /// interrupts the job.</summary>
     private const int SingleKeyFactor = 120;
 
     private static readonly TimeSpan s_queryInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>The span after the end of a turn over which the waiting nodes spread their returns.</summary>
+    /// <summary>The period over which waiting nodes stagger their returns after
+    /// <see cref="OwnerTimes.Turn"/>.</summary>
     private static readonly TimeSpan s_turnSpread = TimeSpan.FromSeconds(15);
 
     /// <summary>A shorter wait would return at once.</summary>
@@ -34,14 +35,14 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
     private TimeSpan _absence;
     private volatile bool _runsElsewhere;
 
-    /// <summary>The time of the last return; null if the work had failed on the others, too.</summary>
+    /// <summary>When this node last rejoined; null if the jobs had failed on the other members too.</summary>
     private long? _returned;
 
-    /// <summary>Gets whether an owner has answered that it works, when this node last asked since it resigned.</summary>
+    /// <summary>Gets whether an owner has reported healthy jobs in its latest reply since this node resigned.</summary>
     public bool RunsElsewhere => _runsElsewhere;
 
-    /// <summary>Returns whether this node can leave: enough others answer, and the application has not joined the
-    /// group, too.</summary>
+    /// <summary>Returns whether this node can leave: enough other members are alive, and the application has not joined
+    /// the group itself.</summary>
     public bool MayLeave(GroupView view) => context.Groups.Find(group.Name) is { JoinHandles: 1 }
         && view.Members.Count(member => member.Id != context.Id && member.Status == MemberStatus.Alive) >= minimum;
 
@@ -51,8 +52,8 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
     public Task WaitAsNewNodeAsync(CancellationToken cancellationToken) =>
         WaitAsync(WaitForProbationAsync, cancellationToken);
 
-    /// <summary>Waits after this node has left with failing work.</summary>
-    /// <param name="run">How long the work ran before it failed.</param>
+    /// <summary>Waits after this node has left because its jobs kept failing.</summary>
+    /// <param name="run">How long the job ran before it failed.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
     public async Task WaitAfterFailuresAsync(TimeSpan run, CancellationToken cancellationToken)
     {
@@ -74,7 +75,7 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
                 _runsElsewhere = state?.IsWorking ?? _runsElsewhere;
                 if (state?.Failing is not null)
                 {
-                    // The work fails on the others, too, so its failures here say nothing about this node.
+                    // The job fails on the other members too, so this node is not the cause.
                     isCommon = true;
                     _absence = OwnerTimes.FirstAbsence;
                     run = TimeSpan.Zero;
@@ -85,9 +86,9 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
         }
     }
 
-    /// <summary>Finds the time until this node's turn at a job that fails on every member.</summary>
-    /// <remarks>The longer a node has been away, the sooner after the end of a turn it returns. So each gets its turn
-    /// although none knows of the others that wait.</remarks>
+    /// <summary>Returns the time until this node should try a job that fails on every member.</summary>
+    /// <remarks>Waiting nodes do not know of each other. To achieve round-robin order, the node that has been away
+    /// longest returns first.</remarks>
     /// <param name="away">The time since this node has left.</param>
     /// <param name="failing">The time for which the job has failed on its owner.</param>
     private static TimeSpan FindTimeUntilTurn(TimeSpan away, TimeSpan failing)
@@ -111,7 +112,7 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
         return TimeSpan.Max(keys.Length == 1 ? SingleKeyFactor * _absence : _absence, RunsPerAbsence * run) - away;
     }
 
-    /// <summary>Queries a member from which this node would take a key, or else the owner of any.</summary>
+    /// <summary>Queries a member from which this node would take a key, or else the first key's owner.</summary>
     private async Task<(OwnerState? State, bool Displaces)> QueryOwnerAsync()
     {
         GroupView view = group.View;
@@ -135,8 +136,8 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Waits until the work cannot run without this node. A member that is suspected can still work alone,
-    /// but others do not count it.</summary>
+    /// <summary>Waits until the jobs cannot run without this node. A suspect member counts only if the minimum is 1,
+    /// because it can work alone, but other members do not count it.</summary>
     private async Task WaitUntilNeededAsync(CancellationToken cancellationToken) => await group.WaitForViewAsync(
         view => view.Contains(context.Id)
             || view.Members.Count(member => minimum == 1 || member.Status == MemberStatus.Alive) < minimum,

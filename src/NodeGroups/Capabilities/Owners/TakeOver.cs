@@ -2,16 +2,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>Lets the new owner of keys wait until no other member works on them. Thread-safe.</summary>
-/// <remarks>It asks every member in view, not only the previous owner: a joining node has not seen the earlier views,
-/// and after several changes in a row, an owner before the last one may still be stopping. One call asks about all keys
-/// that wait, and nothing is sent while none does.</remarks>
+/// <summary>Makes the new owner of a key wait until no other member runs the key's job. Thread-safe.</summary>
+/// <remarks>The previous owner is not always known: a joining node has not seen the earlier views, and after several
+/// quick changes, an even earlier owner may still be stopping. So every member in view is polled, with one call for all
+/// waiting keys. Nothing is sent while no key waits.</remarks>
 /// <param name="self">This node.</param>
 /// <param name="group">The group.</param>
-/// <param name="peers">The other members; null on a fake node, which asks none.</param>
+/// <param name="peers">The other members; null on a fake node.</param>
 /// <param name="time">The clock.</param>
 /// <param name="report">The log.</param>
-/// <param name="limit">The longest wait for a member that still works.</param>
+/// <param name="limit">The longest wait for a member that still runs the job.</param>
 internal sealed class TakeOver(
     NodeId self, IGroup group, OwnerPeers? peers, TimeProvider time, OwnerReport report, TimeSpan limit)
 {
@@ -21,13 +21,13 @@ internal sealed class TakeOver(
     private readonly Lock _lock = new();
     private readonly List<Waiter> _waiters = [];
 
-    /// <summary>The members with an open call.</summary>
+    /// <summary>The members with a query in flight.</summary>
     private readonly HashSet<NodeId> _asked = [];
     private bool _isPolling;
 
     public TimeSpan Limit => limit;
 
-    /// <summary>Waits until work on a key may start.</summary>
+    /// <summary>Waits until the job for a key may start.</summary>
     public Task WaitAsync(string key, ulong hash, CancellationToken cancellationToken)
     {
         Waiter waiter = new(key, hash, time.GetTimestamp(), cancellationToken);
@@ -77,7 +77,7 @@ internal sealed class TakeOver(
 
     private bool TryStart(Waiter waiter, GroupView view, Member[] others)
     {
-        // A member that was out of view may have claimed the key without asking this node.
+        // A member that was out of view may have claimed the key without querying this node.
         waiter.Free.RemoveWhere(id => !view.Contains(id));
         TimeSpan waited = time.GetElapsedTime(waiter.Since);
         bool mayStart = waited >= OwnerTimes.Settling;
@@ -143,7 +143,7 @@ internal sealed class TakeOver(
         /// <summary>Gets the members that have reported that they do not hold the key.</summary>
         public HashSet<NodeId> Free { get; } = [];
 
-        /// <summary>Gets when each of the other members last answered, or else was first asked.</summary>
+        /// <summary>Gets when each remaining member last replied, or else was first queried.</summary>
         public Dictionary<NodeId, long> LastHeard { get; } = [];
     }
 }
