@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The children of a node. Starts them within its limits, and stops them with the node. Thread-safe.</summary>
+/// <summary>Tracks a node's child processes, starts them within the node's limits, and stops them at shutdown.
+/// Thread-safe.</summary>
 internal sealed class ChildTable(NodeContext node) : IDisposable
 {
     private readonly Lock _lock = new();
@@ -148,7 +149,7 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
             return [];
         }
 
-        // Off the thread that cancels, as killing children takes a while.
+        // Cancellation runs on another thread, because killing children takes a while.
         using CancellationTokenSource all = new();
         using CancellationTokenRegistration given = cancellationToken.UnsafeRegister(CancelElsewhere, all);
         using CancellationTokenRegistration ending = _ending.Token.UnsafeRegister(CancelElsewhere, all);
@@ -187,8 +188,8 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
 
     private static void CancelElsewhere(object? source) => _ = ((CancellationTokenSource)source!).CancelAsync();
 
-    /// <summary>Kills a child that started together with one that failed. If the node stops, <see cref="EndAsync"/>
-    /// stops it.</summary>
+    /// <summary>Kills a child because another child of the same request failed. At shutdown, <see cref="EndAsync"/>
+    /// stops it instead.</summary>
     private async Task EndSpawnedAsync(Task<NodeProcess> spawn)
     {
         await ((Task)spawn).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -210,7 +211,7 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
             NodeProcess child = await spawn.RunAsync(all.Token).ConfigureAwait(false);
             await KeepOrKillAsync(child).ConfigureAwait(false);
 
-            // Only now, because a stop of this node kills a child that is not yet in the table.
+            // Logged only here, because a shutdown of this node kills a child that is not yet in the table.
             double milliseconds = Math.Round(child.StartDuration.TotalMilliseconds, 1);
             ProcessLog.Spawned(Logger, name, child.Id.ToShortString(), child.Address, child.ProcessId, milliseconds);
             node.Loops.StartOnce("removing a child", () => RemoveWhenEndedAsync(child));
@@ -253,7 +254,7 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
         int exitCode = await child.Exited.ConfigureAwait(false);
         if (exitCode != NodeExitCode.Success)
         {
-            // With success, the child has left the cluster itself.
+            // A child that exits successfully has left the cluster itself.
             node.Runtime.Post(new ReportPeerSignal(child.Member.ToPeer(), PeerSignal.Ended));
         }
 

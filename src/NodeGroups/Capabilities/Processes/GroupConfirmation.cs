@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Waits until every member of a group has the new children in view.</summary>
+/// <summary>Waits until every member of a group has newly spawned child nodes in its view.</summary>
 internal static class GroupConfirmation
 {
     private static readonly TimeSpan s_retryInterval = TimeSpan.FromMilliseconds(100);
@@ -100,7 +100,8 @@ internal static class GroupConfirmation
             }
             catch (CallFailedException exception) when (exception.Status != ReplyStatus.Faulted)
             {
-                // It is slow, or it has failed and will leave the view. The next round calls those that are left.
+                // The member is slow, or has failed and will leave the view. The next round calls the remaining
+                // members.
             }
             catch (CallFailedException exception)
             {

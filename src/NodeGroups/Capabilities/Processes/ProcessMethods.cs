@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The methods of every node that start and stop nodes.</summary>
+/// <summary>The built-in RPC methods that spawn and stop nodes remotely, verify a new child, and wait until it is in
+/// view.</summary>
 internal static class ProcessMethods
 {
     public static RpcMethod<string, string> Prove { get; } =
@@ -25,7 +26,7 @@ internal static class ProcessMethods
             permission.Demand(call);
             ProcessLog.RemoteStop(logger, call.Caller);
 
-            // Not awaited: the node ends only after this handler.
+            // Not awaited, because the shutdown waits for this handler.
             _ = context.Node.DisposeAsync().AsTask();
             return ValueTask.FromResult(true);
         }, context.Permission);
@@ -46,8 +47,8 @@ internal static class ProcessMethods
         }, context.Permission);
     }
 
-    /// <summary>Registers the method by which a child proves its identity to its parent. It replies again if a reply is
-    /// lost.</summary>
+    /// <summary>Registers the method by which a child proves its identity to its parent. The parent may repeat the
+    /// call.</summary>
     public static void RegisterProof(NodeContext context, ChildStart start) =>
         LibraryHandlers.Add(context.Dispatcher.Handlers, Prove, (question, call, _) =>
             call.Caller == start.Parent && start.Proof.IsQuestion(question)

@@ -6,8 +6,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Starts one child: launches its program, sends the options, waits until it is ready, and verifies
-/// it.</summary>
+/// <summary>Starts one child node: launches its program, sends its options, waits until it is ready, and verifies its
+/// identity.</summary>
 internal sealed class Spawn(
     NodeContext node, NodeProcessOptions options, string name, GroupStart? group, ILogger logger)
 {
@@ -135,8 +135,8 @@ internal sealed class Spawn(
         }
     }
 
-    /// <summary>On a busy machine, a new child can be unreachable for a while, and a question or its answer can be lost
-    /// with a connection. The call is repeated until the time is over or the process has exited.</summary>
+    /// <summary>Retries until the startup times out or the process exits. On a busy machine, a new child can be
+    /// unreachable for a while, and a connection can lose the request or the reply.</summary>
     private async Task<string> GetProofAsync(Peer child, CancellationToken cancellationToken)
     {
         CallOptions call = CallOptions.Default with { Timeout = s_firstProofTimeout };
@@ -188,7 +188,8 @@ internal sealed class Spawn(
         AllowRemoteStop = options.AllowRemoteStop,
     };
 
-    /// <summary>Describes how far the child came. Its output follows, and explains the crash of a host.</summary>
+    /// <summary>Describes how far the child's startup got. The child's output is appended later, and explains a
+    /// crash.</summary>
     private static string DescribeEnd(ChildLink link) => (link.IsHost, LastWords.FindCrash(link.RecentOutput)) switch
     {
         (true, _) => "The process exited before it was ready.",

@@ -2,9 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The signal by which Linux reports the end of a child. If this process has inherited it ignored or blocked,
-/// the runtime leaves it so, and process objects never report an exit.
-/// </summary>
+/// <summary>Ensures that this process receives SIGCHLD, by which Linux reports the exit of a child process.</summary>
+/// <remarks>If the signal was inherited as ignored or blocked, the .NET runtime leaves it so, and process objects never
+/// report an exit.</remarks>
 internal static class ChildSignal
 {
     private const int Signal = 17;
@@ -36,15 +36,15 @@ internal static class ChildSignal
         const int Place = Signal - 1;
         if (SystemCalls.SetMask(SystemCalls.Unblock, null, mask) == 0 && (mask[Place / 8] & (1 << (Place % 8))) != 0)
         {
-            // All threads have it blocked. One that receives it is enough.
+            // All threads block the signal. One thread that receives it is enough.
             new Thread(ReceiveHere) { IsBackground = true, Name = "NodeGroups child signal" }.Start();
         }
 
         return isIgnored;
     }
 
-    /// <summary>In a terminal, the runtime has set its signal handlers earlier, except for ignored signals. All have
-    /// the same handler, so that of another signal is right for this one.</summary>
+    /// <summary>In a terminal, the runtime has already installed its handlers, except for ignored signals. It uses one
+    /// handler for all signals, so SIGCONT's handler is copied to SIGCHLD.</summary>
     private static bool Handle() =>
         HandlerOf(Signal, out _) == Default
         && HandlerOf(ContinueSignal, out byte[] action) is not (Default or Ignored)

@@ -5,10 +5,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Finds the program of a child and the command that starts it.</summary>
+/// <summary>Finds the program for a child node, and builds its command line and environment.</summary>
 internal static class HostFile
 {
-    /// <summary>The name of the ready-made host, without extension.</summary>
+    /// <summary>The name of the stand-alone host, without extension.</summary>
     public const string ReadyMade = "nodegroups-node";
 
     private const string Runtime = "dotnet";
@@ -49,13 +49,13 @@ internal static class HostFile
 
     private static void SetEnvironment(IDictionary<string, string?> environment, NodeProcessOptions options)
     {
-        // The start-up file of a program searches fewer places for the runtime than this process did.
+        // A program's native launcher (apphost) searches fewer places for the runtime than this process did.
         if (!environment.ContainsKey(RuntimeRoot) && FindRuntimeRoot() is { } root)
         {
             environment[RuntimeRoot] = root;
         }
 
-        // The child gets its keys by its start line: what it starts itself must not inherit them.
+        // The child gets its keys on standard input, so that its own processes do not inherit them.
         environment.Remove(SecurityChoice.KeyVariable);
         environment.Remove(SecurityChoice.KeyFileVariable);
         foreach (string name in environment.Keys.Where(name => ClusterKey.IsIn(environment[name])).ToArray())

@@ -1,9 +1,10 @@
 namespace NodeGroups.Processes;
 
-/// <summary>Whether and how a program becomes a child node.</summary>
+/// <summary>Records whether this program can run as a child node, and defines the argument that starts it as
+/// one.</summary>
 internal static class HostProgram
 {
-    /// <summary>The argument with which a parent starts a host, to use its standard streams.</summary>
+    /// <summary>The argument that makes a host communicate with its parent over the standard streams.</summary>
     public const string SpawnedSwitch = "--spawned";
 
     /// <summary>Gets or sets whether this program's Main has shown that it starts a host.</summary>

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Kills a child if this process ends before the child watches its parent. The system does so with the signal
-/// for a pipe whose other end was closed. Linux only, as other systems do not let a process choose that signal.
-/// </summary>
+/// <summary>Kills a starting child if this process exits before the child has begun to monitor its parent.</summary>
+/// <remarks>The kernel sends SIGKILL when a <see cref="SignalPipe"/> closes. Only Linux lets a process choose that
+/// signal.</remarks>
 internal sealed class LaunchGuard : IDisposable
 {
     private static readonly ConcurrentDictionary<int, LaunchGuard> s_guards = new();
@@ -19,7 +19,7 @@ internal sealed class LaunchGuard : IDisposable
         _child = child;
         _process = new SignalPipe(child);
 
-        // Has an effect when the child has created its group, to which its own processes belong.
+        // Takes effect once the child has created its process group, which contains its descendants.
         _group = new SignalPipe(-child);
     }
 

@@ -3,7 +3,7 @@ using System.Diagnostics;
 
 namespace NodeGroups.Processes;
 
-/// <summary>A child in a process of its own.</summary>
+/// <summary>A child node that runs as an operating system process.</summary>
 internal sealed class LaunchedProcess : LaunchedNode
 {
     private readonly Process _process;
@@ -31,8 +31,8 @@ internal sealed class LaunchedProcess : LaunchedNode
 
     public override Task<int> Exited { get; }
 
-    /// <remarks>The process object knows whether the child has exited, so another process with the same id is
-    /// safe.</remarks>
+    /// <remarks>The process object knows whether the child has exited, so a process that reuses its id is never
+    /// killed.</remarks>
     public override void Kill()
     {
         try

@@ -3,14 +3,14 @@ using System.Globalization;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The process group of a child on Unix, to which the processes belong that it starts. The child or its
-/// parent kills what is left of the group. The system also wakes a suspended child when its parent ends. On Windows,
-/// these methods do nothing.
-/// </summary>
+/// <summary>Manages a child node's Unix process group, so that the child or its parent can kill the processes that the
+/// child leaves behind.</summary>
+/// <remarks>The group also makes the system wake a suspended child when its parent exits. On Windows, these methods do
+/// nothing.</remarks>
 internal static class ProcessGroup
 {
-    /// <summary>Creates a group for this process, unless it has one. Not in a terminal, which only the group in the
-    /// foreground can use.</summary>
+    /// <summary>Creates a group for this process, unless its input is a terminal, which only the foreground group can
+    /// use.</summary>
     public static void Create()
     {
         if (!OperatingSystem.IsWindows() && Console.IsInputRedirected)
@@ -26,11 +26,10 @@ internal static class ProcessGroup
         _ = SystemCalls.Send(child, SystemCalls.KillSignal);
     }
 
-    /// <summary>Kills the rest of the group of a child that has exited. Its id is free then, or still used by the
-    /// group.</summary>
+    /// <summary>Kills the processes that remain in the group of an exited child.</summary>
     public static void EndRest(int child)
     {
-        // The system does not reuse the id of a group. If a process has this id, the group is gone.
+        // The system does not reuse an id while its group exists. So if a process has this id, the group is gone.
         if (!OperatingSystem.IsWindows() && SystemCalls.GetGroup(child) < 0)
         {
             _ = SystemCalls.Send(-child, SystemCalls.KillSignal);
@@ -46,7 +45,8 @@ internal static class ProcessGroup
         }
     }
 
-    /// <summary>Does the same if the group has other processes. Otherwise this process keeps its exit code.</summary>
+    /// <summary>Calls <see cref="End"/> if the group has other processes. Otherwise this process keeps its exit
+    /// code.</summary>
     public static void KillIfShared()
     {
         if (!OperatingSystem.IsWindows() && Processes().Any(IsOther))

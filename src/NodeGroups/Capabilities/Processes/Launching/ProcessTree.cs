@@ -4,9 +4,8 @@ using System.Globalization;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Finds the processes that a process has started, also those that have left its <see cref="ProcessGroup"/>,
-/// to kill them later. Linux only; elsewhere it finds none.
-/// </summary>
+/// <summary>Finds and kills the descendants of a process, even if they have left its <see cref="ProcessGroup"/>. The
+/// search works only on Linux.</summary>
 internal static class ProcessTree
 {
     private const int Limit = 4096;
@@ -49,7 +48,7 @@ internal static class ProcessTree
                 : null;
     }
 
-    /// <summary>Kills a process unless another one has its id now.</summary>
+    /// <summary>Kills a process, unless its id has been reused.</summary>
     /// <returns>Whether it was killed.</returns>
     public static bool Kill(ProcessMark mark)
     {
@@ -79,8 +78,8 @@ internal static class ProcessTree
         }
         catch (ArgumentOutOfRangeException)
         {
-            // The runtime first reads when each process of the machine has started. Under Wine, that time can be invalid,
-            // and a foreign process must not keep this one alive.
+            // The runtime first reads the start time of every process on the machine. Under Wine, such a time can be
+            // invalid, which must not prevent the kill.
             process.Kill();
         }
     }

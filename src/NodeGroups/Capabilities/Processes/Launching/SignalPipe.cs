@@ -2,9 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Processes;
 
-/// <summary>A pipe without data. When this process ends, the system closes both ends in turn, and kills the owner of
-/// the end that is still open. Linux only.
-/// </summary>
+/// <summary>A pipe that makes Linux kill another process when this process exits. It carries no data.</summary>
+/// <remarks>At the exit, the kernel closes one end first, and sends SIGKILL to the registered owner of the other
+/// end.</remarks>
 internal sealed class SignalPipe : IDisposable
 {
     private const int CloseAtStart = 0x80000;

@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Represents an exception of a child in its parent, and prints like the original.</summary>
+/// <summary>Stands in for an exception from a child process in its parent, and prints like the original.</summary>
 [SuppressMessage("Design", "CA1032", Justification = "It is created only from the text of another exception.")]
 [SuppressMessage("Design", "CA1064", Justification = "It is never thrown.")]
 internal sealed class ChildException : Exception
@@ -18,7 +18,7 @@ internal sealed class ChildException : Exception
 
     public override string StackTrace => string.Join(Environment.NewLine, _lines.Skip(1));
 
-    /// <summary>Returns an exception with its stack trace and its inner exceptions. Never throws.</summary>
+    /// <summary>Formats an exception with its stack trace and inner exceptions. Never throws.</summary>
     public static string Format(Exception exception)
     {
         try

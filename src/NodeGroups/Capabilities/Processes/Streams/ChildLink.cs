@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The parent's end of a child's streams. Reads its messages and output, and stops it.</summary>
+/// <summary>The parent's end of a child node's standard streams. It reads the child's messages and output, and stops
+/// the child.</summary>
 internal sealed class ChildLink : IChildLink
 {
     /// <summary>How long to wait for the last output after the exit. Processes that the child started can hold the
@@ -178,7 +179,7 @@ internal sealed class ChildLink : IChildLink
 
     private void Read(string line)
     {
-        // Other lines are not from a host. The start waits for a message until its time is over.
+        // A host sends no other lines. The startup waits for a valid message until it times out.
         if (line == ChildMessage.Greeting)
         {
             TakeForHost();

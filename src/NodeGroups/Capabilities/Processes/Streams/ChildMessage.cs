@@ -1,9 +1,10 @@
 namespace NodeGroups.Processes;
 
-/// <summary>A message of a child to its parent: a line of standard output that starts with a mark.</summary>
+/// <summary>A child node's report to its parent that it is ready or has failed to start. It is a prefixed line of
+/// standard output.</summary>
 internal sealed record ChildMessage
 {
-    /// <summary>The mark. Lines without it are the program's output.</summary>
+    /// <summary>The prefix of a message. Lines without it are the program's output.</summary>
     public const string Mark = "\u0001nodegroups ";
 
     /// <summary>The first message, by which the program reports that it is a host.</summary>
@@ -35,5 +36,5 @@ internal sealed record ParentMessage
     public TimeSpan? Grace { get; init; }
 }
 
-/// <summary>A request to reply when these nodes are in the receiver's view of a group.</summary>
+/// <summary>A request that a member reply once these newly spawned nodes are in its view of a group.</summary>
 internal sealed record ViewRequest(GroupName Group, IReadOnlyList<NodeId> Nodes);

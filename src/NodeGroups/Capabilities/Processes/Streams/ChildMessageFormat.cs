@@ -2,6 +2,7 @@ using System.Globalization;
 
 namespace NodeGroups.Processes;
 
+/// <summary>Formats and parses a child's startup result as one line of text.</summary>
 internal sealed class ChildMessageFormat : LineFormat<ChildMessage>
 {
     public static ChildMessageFormat Instance { get; } = new();

@@ -3,12 +3,10 @@ using System.Security.Cryptography;
 
 namespace NodeGroups.Processes;
 
-/// <summary>
-/// Proves that a child listens at the address it reports. The parent sends a random question and its answer through the
-/// private pipe, then asks the question at that address. Both are used once.
-/// </summary>
-/// <remarks>A keyed hash would prove no more, as a node between the two could forward it as well, and it would load a
-/// library for cryptography into each child.</remarks>
+/// <summary>A challenge and response that prove that a child node listens at the address it reports.</summary>
+/// <remarks>The parent sends both random values through the private pipe, and then sends the challenge to that address.
+/// Each pair serves one child. A keyed hash would prove no more, because a node in between could forward it too, and it
+/// would load a cryptography library into each child.</remarks>
 internal sealed record ChildProof(string Question, string Answer)
 {
     /// <summary>The hexadecimal digits of each text: 32 random bytes.</summary>
@@ -22,10 +20,10 @@ internal sealed record ChildProof(string Question, string Answer)
 
     public bool IsAnswer(string text) => AreSame(Answer, text);
 
-    /// <summary>Never the secrets.</summary>
+    /// <summary>Omits the secrets.</summary>
     public override string ToString() => nameof(ChildProof);
 
-    /// <summary>Takes the same time wherever the texts differ.</summary>
+    /// <summary>Compares in constant time.</summary>
     private static bool AreSame(string secret, string text) => CryptographicOperations.FixedTimeEquals(
         MemoryMarshal.AsBytes(secret.AsSpan()), MemoryMarshal.AsBytes(text.AsSpan()));
 }

@@ -2,13 +2,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The options of a child: the first line of its standard input.</summary>
+/// <summary>The options that a parent sends to a new child node, as the first line of its standard input.</summary>
 internal sealed record ChildStart
 {
-    /// <summary>The form of a line without keys. A child refuses to start if it does not know the form.</summary>
+    /// <summary>The format version without keys. A child refuses to start with an unknown version.</summary>
     public const int PlainVersion = 1;
 
-    /// <summary>The form of a line with keys: older children would ignore them, and start without encryption.</summary>
+    /// <summary>The format version with keys. Older children would otherwise ignore the keys, and start
+    /// unencrypted.</summary>
     public const int SecuredVersion = 2;
 
     public required int Version { get; init; }
@@ -22,7 +23,7 @@ internal sealed record ChildStart
 
     public required NodeAddress Listen { get; init; }
 
-    /// <summary>Gets the address for other nodes; null for the one listened at.</summary>
+    /// <summary>Gets the advertised address; null to use the listening address.</summary>
     public NodeAddress? Advertise { get; init; }
 
     public required IReadOnlyList<NodeAddress> Seeds { get; init; }
@@ -53,11 +54,11 @@ internal sealed record ChildStart
 
     public bool AllowRemoteStop { get; init; }
 
-    /// <summary>Never the secrets.</summary>
+    /// <summary>Omits the secrets.</summary>
     public override string ToString() => $"start of {Name}";
 }
 
-/// <summary>The group that a child enters.</summary>
+/// <summary>The group that a new child node becomes a member of at startup.</summary>
 /// <param name="Name">The group.</param>
 /// <param name="Options">How rumors spread in it.</param>
 /// <param name="Members">The members of a defined group; null for a live group, which the child joins.</param>

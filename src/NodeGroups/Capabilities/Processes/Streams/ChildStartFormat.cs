@@ -5,6 +5,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Processes;
 
+/// <summary>Formats and parses the line of options that a parent sends to a new child node.</summary>
 internal sealed class ChildStartFormat : LineFormat<ChildStart>
 {
     public static ChildStartFormat Instance { get; } = new();
@@ -87,7 +88,8 @@ internal sealed class ChildStartFormat : LineFormat<ChildStart>
         }
     }
 
-    /// <summary>The defaults are left out: few parents have others, and to read them takes long.</summary>
+    /// <summary>Omits default settings, because few parents change them, and parsing JSON slows the child's
+    /// startup.</summary>
     private static string? WriteSettings<T>(T settings, Func<JsonTypeInfo<T>> type)
         where T : class, new() =>
         settings.Equals(new T()) ? null : JsonSerializer.Serialize(settings, type());

@@ -1,6 +1,6 @@
 namespace NodeGroups.Processes;
 
-/// <summary>Reads lines from a stream in bounded memory: a line beyond the limit comes in pieces.</summary>
+/// <summary>Reads lines from a stream in bounded memory. A line that exceeds the limit is returned in pieces.</summary>
 internal sealed class LineReader(Stream stream, int lineBytesLimit)
 {
     private byte[] _buffer = new byte[Math.Min(4096, lineBytesLimit)];
@@ -66,7 +66,8 @@ internal sealed class LineReader(Stream stream, int lineBytesLimit)
         }
     }
 
-    /// <summary>The caller continues on the thread of a read, so one thread serves a whole loop over the lines.</summary>
+    /// <summary>The caller continues on the thread that did the read, so one dedicated thread serves all its
+    /// reads.</summary>
     private Task<int> ReadOnOwnThreadAsync(CancellationToken cancellationToken) => Thread.CurrentThread == _ownThread
         ? Task.FromResult(ReadHere())
         : Task.Factory.StartNew(ReadHere, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Log lines about child nodes: 1500 to 1599.</summary>
+/// <summary>Log events about child nodes: 1500 to 1599.</summary>
 internal static partial class ProcessLog
 {
     [LoggerMessage(

@@ -3,10 +3,9 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>
-/// Reads one of a child's output streams until it ends, so that the child does not block on a full pipe. Keeps the last
-/// lines, forwards each, and separates the messages for the parent.
-/// </summary>
+/// <summary>Reads one of a child's output streams until it ends, so that the child does not block on a full pipe. It
+/// separates messages for the parent from ordinary lines, which it forwards and adds to the
+/// <see cref="OutputTail"/>.</summary>
 internal sealed class OutputPump(
     string name, bool isError, OutputTail tail, Action<NodeOutputLine> receive, ILogger logger)
 {

@@ -2,6 +2,7 @@ using System.Globalization;
 
 namespace NodeGroups.Processes;
 
+/// <summary>Formats and parses a parent's message to its running child as one line of text.</summary>
 internal sealed class ParentMessageFormat : LineFormat<ParentMessage>
 {
     public static ParentMessageFormat Instance { get; } = new();

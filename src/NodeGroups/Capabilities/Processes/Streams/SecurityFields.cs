@@ -2,7 +2,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Hands a parent's keys to a child in its start line, the only place where they are.</summary>
+/// <summary>Writes and reads the security settings in a child node's startup line, which is the only way that its
+/// parent's keys reach it.</summary>
 internal static class SecurityFields
 {
     private const string Key = "key";

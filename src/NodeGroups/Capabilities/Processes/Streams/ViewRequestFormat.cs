@@ -1,5 +1,6 @@
 namespace NodeGroups.Processes;
 
+/// <summary>Formats and parses a <see cref="ViewRequest"/> as one line of text.</summary>
 internal sealed class ViewRequestFormat : LineFormat<ViewRequest>
 {
     public static ViewRequestFormat Instance { get; } = new();
