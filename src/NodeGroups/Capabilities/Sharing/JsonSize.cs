@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace NodeGroups;
 
-/// <summary>Sizes of JSON values in bytes.</summary>
+/// <summary>Measures JSON values and ledger entries in bytes.</summary>
 internal static class JsonSize
 {
     public static int Of(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).Length;

@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Compares this node's ledgers with those of other members and exchanges the differences.</summary>
+/// <summary>Repairs a group's list of services and schedules (its ledger) by comparing it with another member's copy
+/// and exchanging the differences (anti-entropy).</summary>
 internal sealed class LedgerComparer(NodeContext context, ILogger logger)
 {
     private const int QueryLimit = 8;
@@ -16,11 +17,11 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         Failed,
         Complete,
 
-        /// <summary>The ledgers are equal, but the other member may lack entries, too.</summary>
+        /// <summary>The ledgers are equal, but the other member has just joined and may lack entries too.</summary>
         WithJoining,
     }
 
-    /// <summary>Returns the first entries, as many as fit one message and at least one.</summary>
+    /// <summary>Returns as many leading entries as fit into one message, but at least one.</summary>
     public static List<LedgerEntry> Cut(List<LedgerEntry> entries, int frameBytes, out bool hasMore)
     {
         int room = Math.Min(BatchBytes, frameBytes / 2);
@@ -60,8 +61,8 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
         return answers == others.Count;
     }
 
-    /// <summary>Compares with one member, and gossips the differences: after a cut, all members of one side lack the
-    /// same entries, and each would otherwise have to choose a member of the other side by chance.</summary>
+    /// <summary>Compares with one member, and gossips the differences. After a partition, all members of one side lack
+    /// the same entries, and each would otherwise have to pick a member of the other side at random.</summary>
     public async Task CompareWithOneAsync(SharedGroup shared)
     {
         if (ChoosePartners(shared.Name) is [var other, ..] && context.Node.Groups.Find(shared.Name) is { } group)
@@ -147,7 +148,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
 
         try
         {
-            // How this node receives is its own choice, so only the way of sending is adopted.
+            // The options for receiving are each node's own choice, so only the options for sending are adopted.
             GroupOptions theirs = data.ToOptions(context.Options);
             GroupOptions options = state.Options with { Strategy = theirs.Strategy, Fanout = theirs.Fanout };
             state.Options = options;

@@ -2,9 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>An entry of a group's ledger: an active service, a running schedule, or the removal of either.</summary>
-/// <remarks>The higher version wins, and between equal versions the greater writer, so members agree in whatever order
-/// entries reach them.</remarks>
+/// <summary>An entry in a group's replicated ledger: an active service, a running schedule, or the tombstone of
+/// either.</summary>
+/// <remarks>The higher version wins, and the greater writer id breaks ties. So members converge regardless of the order
+/// in which entries arrive.</remarks>
 internal sealed record LedgerEntry
 {
     public const string ServicePrefix = "service:";
@@ -18,14 +19,14 @@ internal sealed record LedgerEntry
 
     public NodeId Writer { get; init; }
 
-    /// <summary>Gets the active service, if the entry states one.</summary>
+    /// <summary>Gets the active service, if any.</summary>
     public ServiceData? Service { get; init; }
 
-    /// <summary>Gets the running schedule, if the entry states one.</summary>
+    /// <summary>Gets the running schedule, if any.</summary>
     public ScheduleData? Schedule { get; init; }
 
-    /// <summary>Gets how long ago the service or schedule was removed, when the entry is sent. So all members delete
-    /// the entry at the same time, and none returns it to a member that has.</summary>
+    /// <summary>Gets the age of a tombstone when it is sent. It lets all members prune the tombstone at the same time,
+    /// so that they do not keep sending it back to each other.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TimeSpan Age { get; init; }
 
@@ -38,7 +39,8 @@ internal sealed record LedgerEntry
 
     public static string KeyOf(ScheduleId schedule) => SchedulePrefix + schedule;
 
-    /// <summary>Returns whether another entry under the same key has the same effect, from any author.</summary>
+    /// <summary>Returns whether another entry under the same key has the same effect, regardless of its
+    /// writer.</summary>
     public bool StatesSame(LedgerEntry other) => this switch
     {
         { Service: { } service } => other.Service?.IsSameAs(service) == true,
@@ -46,8 +48,8 @@ internal sealed record LedgerEntry
         _ => other.IsRemoved,
     };
 
-    /// <summary>Returns whether the schedule that runs for an older entry under the same key has to start anew. Two creators of
-    /// a scheduled message have two rhythms, of which the winner's counts. A scheduled call is aligned instead, because a new start
+    /// <summary>Returns whether the schedule of an older entry under the same key must restart. If two nodes create the
+    /// same scheduled message, the winner's timing applies. A scheduled call is aligned instead, because a restart
     /// would cancel or repeat a run.</summary>
     public bool Replaces(LedgerEntry older) => !StatesSame(older) || (IsScheduledMessage && Writer != older.Writer);
 

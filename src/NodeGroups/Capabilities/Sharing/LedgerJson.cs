@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>Source-generated JSON metadata of the messages that keep ledgers in step.</summary>
+/// <summary>Source-generated JSON metadata of the messages that replicate a group's services and schedules.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,

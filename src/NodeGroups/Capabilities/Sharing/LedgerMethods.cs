@@ -3,12 +3,13 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The methods by which nodes exchange the entries of their ledgers.</summary>
-/// <remarks>The application decides about <see cref="Change"/>. What a group has adopted reaches all its members,
-/// otherwise they would never agree; so members need no permission to <see cref="Merge"/>.</remarks>
+/// <summary>The built-in RPC methods by which nodes replicate a group's ledger of services and schedules.</summary>
+/// <remarks><see cref="Change"/> needs the application's permission. Members need none to <see cref="Merge"/>, because
+/// an adopted entry must reach all members, or they would never agree.</remarks>
 internal static class LedgerMethods
 {
-    /// <summary>Makes one change. Without an entry, it finds out whether the application allows changes.</summary>
+    /// <summary>Applies one change. A request without an entry only checks whether the application allows
+    /// changes.</summary>
     public static RpcMethod<LedgerChange, LedgerAnswer> Change { get; } =
         RpcMethod.Create(
             "nodegroups.ledger.change",
@@ -64,7 +65,7 @@ internal static class LedgerMethods
         }
     }
 
-    /// <summary>Keeps a caller that may not make a change from sending its entry instead.</summary>
+    /// <summary>Prevents a caller from bypassing the permission for a change by sending the entry as a merge.</summary>
     private static void DemandRightToMerge(NodeContext context, GroupName group, in CallContext call)
     {
         if (call.Caller == context.Id || context.Groups.Find(group)?.View.Contains(call.Caller) == true)
@@ -78,7 +79,8 @@ internal static class LedgerMethods
                 $"Only members of the group '{group}' may forward its services and schedules.");
         }
 
-        // The maker of a change gossips it, and need not be a member. It needs the permission, as for the change.
+        // The writer of a change gossips it, and need not be a member. So it needs the same permission as for the
+        // change.
         context.Permission.Demand(call);
     }
 

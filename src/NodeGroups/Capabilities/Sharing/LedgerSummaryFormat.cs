@@ -2,6 +2,7 @@ using System.Globalization;
 
 namespace NodeGroups;
 
+/// <summary>Formats and parses a <see cref="LedgerSummary"/> as one line of text.</summary>
 internal sealed class LedgerSummaryFormat : LineFormat<LedgerSummary>
 {
     public static LedgerSummaryFormat Instance { get; } = new();

@@ -5,7 +5,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Writes changes of services and schedules into the ledgers of all members of a group. Thread-safe.</summary>
+/// <summary>Sends a change of a service or schedule to all members of a group, and collects their outcomes.
+/// Thread-safe.</summary>
 internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
 {
     private const int AttemptLimit = 4;
@@ -40,14 +41,6 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         return WriteAsync(group, new LedgerEntry { Key = LedgerEntry.KeyOf(service) }, cancellationToken);
     }
 
-    /// <summary>Creates a schedule.</summary>
-    /// <param name="group">The group.</param>
-    /// <param name="kind">What to do at each run.</param>
-    /// <param name="interval">The interval.</param>
-    /// <param name="name">The name of the method or topic.</param>
-    /// <param name="value">The argument or message.</param>
-    /// <param name="options">The options.</param>
-    /// <param name="cancellationToken">Cancels waiting.</param>
     public async ValueTask<Schedule> ScheduleAsync(
         IGroup group,
         ScheduleKind kind,
@@ -96,8 +89,8 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
             : new MemberReply<bool>(answer.Member, false, answer.Failure, answer.Latency))]);
     }
 
-    /// <summary>Throws if no member accepted a schedule, or this one refused it. The schedule's creator publishes its
-    /// messages while it is in view, so the others must not rely on a node without the schedule.</summary>
+    /// <summary>Throws if no member accepted a schedule, or this node refused it. The creator publishes a schedule's
+    /// messages while it is in view, so the others must not rely on a creator that lacks the schedule.</summary>
     private async ValueTask ThrowIfRefusedAsync(
         IGroup group, GroupReply<bool> replies, ScheduleId id, CancellationToken cancellationToken)
     {
@@ -113,7 +106,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
             return;
         }
 
-        // A schedule with a key is not this node's own, and the others may have had it before.
+        // A schedule with a key does not belong to this node, and the other members may have had it before.
         if (replies.RepliedCount > 0 && id.Creator == context.Id)
         {
             await CancelScheduleAsync(group, id, cancellationToken).ConfigureAwait(false);
@@ -122,9 +115,9 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         throw new CallFailedException(failure, decisive.Member.ToPeer());
     }
 
-    /// <summary>Finds out whether an application does not allow the change. The members share one ledger, which would
-    /// bring it to a member that refused it alone.</summary>
-    /// <returns>The refusal as the outcome of every member; null if all allow the change or do not answer.</returns>
+    /// <summary>Checks first whether any member's application forbids the change. Otherwise, replication would bring
+    /// the change even to a member that refused it.</summary>
+    /// <returns>The refusal as the outcome of every member; null if all allow the change or do not reply.</returns>
     private async ValueTask<GroupReply<bool>?> FindVetoAsync(IGroup group, CancellationToken cancellationToken)
     {
         if (group.View.Members.All(member => member.Id == context.Id))
@@ -168,7 +161,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         IReadOnlyList<string> waiting = isService ? ServiceCode.Waiting : [];
         long version = ledgers.NextVersion(ledgers.Find(group.Name)?.Version ?? 0);
 
-        // A member that has taken an earlier attempt finds nothing to change in a later one.
+        // A member that applied an earlier attempt reports no change for a later attempt.
         HashSet<NodeId> changed = [];
         for (int attempt = 1; ; attempt++)
         {

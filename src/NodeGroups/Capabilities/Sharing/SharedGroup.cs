@@ -4,8 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The ledger of one group on one node, with the services and schedules that run according to it.
-/// Thread-safe.</summary>
+/// <summary>Applies a group's replicated list of services and schedules (its ledger) on this node, by starting and
+/// stopping them as entries arrive. Thread-safe.</summary>
 internal sealed class SharedGroup
 {
     private const int ChangesLimit = 64;
@@ -18,8 +18,8 @@ internal sealed class SharedGroup
     private readonly NodeContext _context;
     private readonly ILogger _logger;
 
-    /// <summary>The last entries that have changed anything here. A member that was called first can pass an entry on
-    /// before its writer's call arrives, which must still learn of the change.</summary>
+    /// <summary>The latest entries that changed anything here. Another member can forward an entry before its writer's
+    /// call arrives, and the reply to that call must still report the change.</summary>
     private readonly Queue<LedgerEntry> _changes = [];
 
     /// <summary>Creates an empty ledger.</summary>
@@ -27,8 +27,8 @@ internal sealed class SharedGroup
     /// <param name="group">The group.</param>
     /// <param name="catalogue">The services that the node offers.</param>
     /// <param name="slots">The node's limit of schedules.</param>
-    /// <param name="predecessor">Completes when everything has ended that ran here before the node left the group and
-    /// joined it again.</param>
+    /// <param name="predecessor">Completes when the services from this node's previous membership in the group have
+    /// ended.</param>
     /// <param name="logger">The log.</param>
     public SharedGroup(
         NodeContext context,
@@ -81,7 +81,7 @@ internal sealed class SharedGroup
                 + $"{GroupLedger.EntryLimit} active entries, and remember {GroupLedger.RemovedLimit} removed entries.");
         }
 
-        // Members of another version may have other rules, so invalid entries do not spoil the valid ones.
+        // Members of another version may have other rules, so an invalid entry is skipped and the rest are merged.
         LedgerEntry[] valid = [.. entries.Where(LedgerRules.IsValid)];
         if (valid.Length < entries.Count)
         {
@@ -99,7 +99,7 @@ internal sealed class SharedGroup
         return Task.WhenAll(active.Select(service => _services.SettleAsync(service.Name)));
     }
 
-    /// <summary>Sets up a service that the node has begun to offer, if the group has activated it.</summary>
+    /// <summary>Sets up a newly offered service, if the group has activated it.</summary>
     public async Task RetryAsync(string service)
     {
         if (FindService(service) is null)
@@ -121,7 +121,7 @@ internal sealed class SharedGroup
     public LedgerSummary Summarize() =>
         Read((ledger, _) => new LedgerSummary(Name, ledger.Count, ledger.Hash()));
 
-    /// <summary>Reads the ledger, after old entries have been deleted.</summary>
+    /// <summary>Prunes expired tombstones, and reads the ledger.</summary>
     /// <param name="read">Reads the ledger at the given time. It must return nothing that changes with the
     /// ledger.</param>
     public T Read<T>(Func<GroupLedger, MonotonicTime, T> read)
@@ -153,7 +153,7 @@ internal sealed class SharedGroup
     /// <inheritdoc cref="ScheduleHost.Drain"/>
     public void DrainSchedules() => _schedules.Drain();
 
-    /// <summary>Ends all schedules and services, because the node leaves the group or stops.</summary>
+    /// <summary>Ends all schedules and services, because the node leaves the group or shuts down.</summary>
     /// <param name="handlersTimeout">How long running handlers of services may continue.</param>
     public Task CloseAsync(TimeSpan handlersTimeout)
     {
@@ -205,7 +205,7 @@ internal sealed class SharedGroup
         {
             if (_ledger.Find(entry.Key) is { } known && !entry.IsNewerThan(known.Version, known.Writer))
             {
-                // Adopted before, from a call: a repetition would queue behind later changes.
+                // A call has already brought this entry. Applying it again would queue behind later changes.
                 return;
             }
 
@@ -254,7 +254,7 @@ internal sealed class SharedGroup
     }
 
     /// <summary>Stores a newer entry. Its schedule starts or stops at once, its service later.</summary>
-    /// <remarks>Whether it changes a service is decided here, because any update that waits may carry it out.</remarks>
+    /// <remarks>Whether the entry changes a service is decided here, because any queued update may apply it.</remarks>
     private void Adopt(LedgerEntry entry)
     {
         bool changes = false;

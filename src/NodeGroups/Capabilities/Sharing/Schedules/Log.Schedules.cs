@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about schedules: 1130 to 1139.</summary>
+/// <summary>Log events about schedules: 1130 to 1139.</summary>
 internal static partial class ScheduleLog
 {
     /// <remarks>The schedule continues. If the run needs more time, raise <c>ScheduleOptions.RunTimeout</c>.</remarks>

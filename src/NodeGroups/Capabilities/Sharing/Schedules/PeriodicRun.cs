@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Runs a function at an interval. Runs never overlap: those that are due while one is running are skipped and
-/// counted. Thread-safe.</summary>
+/// <summary>Runs a function at an interval. Runs never overlap: a run that becomes due during another run is skipped
+/// and counted. Thread-safe.</summary>
 internal sealed class PeriodicRun : IDisposable
 {
     private readonly TimeProvider _time;
@@ -16,7 +16,7 @@ internal sealed class PeriodicRun : IDisposable
     private readonly long _origin;
     private ITimer _timer;
 
-    /// <summary>The number of the current timer. One that was replaced may still fire.</summary>
+    /// <summary>The number of the current timer. A replaced timer may still fire.</summary>
     private int _generation;
     private TimeSpan _due;
     private bool _stopped;
@@ -50,8 +50,9 @@ internal sealed class PeriodicRun : IDisposable
 
     public void Start() => _timer.Change(_due, Timeout.InfiniteTimeSpan);
 
-    /// <summary>Moves the runs to another rhythm by at most half an interval, so that none is repeated or left out.</summary>
-    /// <param name="delay">The time until any run of that rhythm.</param>
+    /// <summary>Shifts the runs to another phase by at most half an interval, so that no run is repeated or
+    /// skipped.</summary>
+    /// <param name="delay">The time until any run of the new phase.</param>
     public void Align(TimeSpan delay)
     {
         lock (_lock)
@@ -68,7 +69,7 @@ internal sealed class PeriodicRun : IDisposable
         }
     }
 
-    /// <summary>Starts no further run. One that is running continues.</summary>
+    /// <summary>Starts no further runs. A run in progress continues.</summary>
     public void Drain()
     {
         lock (_lock)
@@ -78,7 +79,7 @@ internal sealed class PeriodicRun : IDisposable
         }
     }
 
-    /// <summary>Ends the runs and cancels one that is running.</summary>
+    /// <summary>Starts no further runs, and cancels a run in progress.</summary>
     public void Dispose()
     {
         Drain();

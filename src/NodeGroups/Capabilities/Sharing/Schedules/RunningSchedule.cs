@@ -5,7 +5,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>One schedule on one node. Thread-safe.</summary>
+/// <summary>Runs one schedule on this node: at each interval, it calls the local handler or publishes the message.
+/// Thread-safe.</summary>
 internal sealed class RunningSchedule : IDisposable
 {
     private readonly NodeContext _context;
@@ -43,7 +44,7 @@ internal sealed class RunningSchedule : IDisposable
 
     private TimeProvider Time => _context.Options.TimeProvider;
 
-    /// <summary>Follows a newer entry that states the same schedule.</summary>
+    /// <summary>Aligns a scheduled call with a newer entry for the same schedule.</summary>
     public void Update(ScheduleData newer)
     {
         if (_data.Kind == ScheduleKind.Call)
@@ -83,9 +84,9 @@ internal sealed class RunningSchedule : IDisposable
         return outcome;
     }
 
-    /// <summary>Returns whether this node is to run the schedule. Every member runs a scheduled call. A scheduled
-    /// message is published by the schedule's creator or, while that does not run, by the running member with the
-    /// smallest id.</summary>
+    /// <summary>Returns whether this node should run the schedule. Every member runs a scheduled call. A scheduled
+    /// message is published by its creator or, if the creator is not running, by the running member with the smallest
+    /// id.</summary>
     private bool RunsHere()
     {
         if (_data.Kind == ScheduleKind.Call)
@@ -111,7 +112,7 @@ internal sealed class RunningSchedule : IDisposable
             return new RunOutcome(HasRun: true, Error: null);
         }
 
-        // The time-out starts first: the handler may run at once.
+        // The timeout starts first, because the handler may run synchronously.
         using CancellationTokenSource overdue = new(_data.RunTimeout, Time);
         using CancellationTokenSource ending =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);

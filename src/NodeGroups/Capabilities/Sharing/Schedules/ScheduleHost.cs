@@ -4,7 +4,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The schedules of one group on one node. Thread-safe.</summary>
+/// <summary>Starts and stops the schedules of one group on this node. Thread-safe.</summary>
 internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSlots slots, ILogger logger)
 {
     private readonly Lock _lock = new();

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about the services of groups: 1110 to 1129.</summary>
+/// <summary>Log events about the services of groups: 1110 to 1129.</summary>
 internal static partial class ServiceLog
 {
     [LoggerMessage(1110, LogLevel.Information, "Service {Service} is active for group {Group}.")]

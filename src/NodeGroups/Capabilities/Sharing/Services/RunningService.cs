@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>One service of one group on one node: compares what the ledger states with what runs, and makes one change
-/// after another. Thread-safe.</summary>
+/// <summary>Reconciles one service on this node with the group's ledger, by setting it up, replacing it or removing it.
+/// Changes run one at a time, and a failed setup is retried. Thread-safe.</summary>
 internal sealed class RunningService(ServiceHost host, string name)
 {
     private readonly Lock _lock = new();
@@ -18,7 +18,8 @@ internal sealed class RunningService(ServiceHost host, string name)
 
     public string Name => name;
 
-    /// <summary>Gets or sets how many changes are waiting or running; for the host alone.</summary>
+    /// <summary>Gets or sets how many changes are waiting or running. Only <see cref="ServiceHost"/> may use
+    /// it.</summary>
     public int Uses { get; set; }
 
     /// <summary>Gets the service's status; null if the group has not activated it.</summary>
@@ -33,7 +34,8 @@ internal sealed class RunningService(ServiceHost host, string name)
 
     private Platform Platform => host.Context.Runtime.Platform;
 
-    /// <summary>Abandons a running factory, which may hang, if the ledger states something else by now.</summary>
+    /// <summary>Abandons a running factory, which may hang, if the service has been changed or removed
+    /// meanwhile.</summary>
     public void AbandonOutdated()
     {
         if (_settingUp is { } running && IsOutdated(running.Requested))
@@ -63,7 +65,7 @@ internal sealed class RunningService(ServiceHost host, string name)
         await change().ConfigureAwait(false);
     }
 
-    /// <summary>Runs a change after those before it, never on the calling thread.</summary>
+    /// <summary>Runs a change after the earlier changes, never on the calling thread.</summary>
     private Task Enqueue(Func<Task> change)
     {
         lock (_lock)
@@ -142,7 +144,7 @@ internal sealed class RunningService(ServiceHost host, string name)
         throw new CallRefusedException(CallResult.HandlerFailed, error);
     }
 
-    /// <summary>Runs a factory, unless the ledger states something else by now.</summary>
+    /// <summary>Runs a factory, unless the service has been changed or removed meanwhile.</summary>
     /// <returns>Why it failed, or null.</returns>
     private async Task<Exception?> SetUpAsync(ServiceCode code, RequestedService requested)
     {
@@ -158,8 +160,7 @@ internal sealed class RunningService(ServiceHost host, string name)
             : failure;
     }
 
-    /// <summary>Sets a failed service up again after a second, and after twice the time for each further failure: its
-    /// cause may be gone by then.</summary>
+    /// <summary>Retries a failed setup with exponential backoff, starting at one second.</summary>
     private async Task RetryLaterAsync(Outcome failed, Task code)
     {
         if (!code.IsCompleted)
@@ -230,7 +231,7 @@ internal sealed class RunningService(ServiceHost host, string name)
         }
     }
 
-    /// <summary>A running factory and what it is for.</summary>
+    /// <summary>A running factory, and the service that it sets up.</summary>
     private sealed record SetUp(RequestedService Requested, ServiceCode Code);
 
     /// <summary>The outcome of a requested service: active with its registrations, or failed.</summary>

@@ -4,9 +4,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The services that the program of one node offers.</summary>
+/// <summary>Holds the factories of the services that this node offers, which groups can then activate by
+/// name.</summary>
 /// <param name="context">The node.</param>
-/// <param name="offers">The services offered from the start.</param>
+/// <param name="offers">The services offered at startup.</param>
 /// <param name="getActive">Gets the services that groups have activated on the node.</param>
 /// <param name="retry">Sets up a service again in every group that has activated it.</param>
 internal sealed class ServiceCatalogue(

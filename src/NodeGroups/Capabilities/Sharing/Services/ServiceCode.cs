@@ -2,12 +2,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>One run of a service's own code: its factory or its removal actions. Thread-safe.</summary>
-/// <remarks>
-/// Such code may block, hang, throw and change services itself. So it runs on its own thread until its first await,
-/// outside the caller's execution context. After a time-out it is abandoned: its token is cancelled, and the change
-/// continues without it.
-/// </remarks>
+/// <summary>Runs a service's factory or removal actions once, with a timeout. Thread-safe.</summary>
+/// <remarks>Application code may block, hang, throw or change services itself. So it runs on its own thread until its
+/// first await, outside the caller's execution context. After the timeout it is abandoned: its token is cancelled, and
+/// the change continues without it.</remarks>
 /// <param name="code">The code.</param>
 /// <param name="services">The services that wait for the code, the outermost first; see
 /// <see cref="ServiceWaits.NameOf"/>.</param>
@@ -34,7 +32,7 @@ internal sealed class ServiceCode(
 
     public bool IsAbandoned => _isAbandoned;
 
-    /// <summary>Gets what receives an exception that the code throws after it was abandoned or has timed out.</summary>
+    /// <summary>Gets the callback for an exception that the code throws after it was abandoned or timed out.</summary>
     public Action<Exception>? FailedLate { get; init; }
 
     private IReadOnlyList<string> Services { get; } = services;
@@ -53,7 +51,7 @@ internal sealed class ServiceCode(
         // Not disposed: callbacks may run long afterwards, and it holds no resources.
         CancellationTokenSource cancellation = new();
 
-        // The time-out starts first: the code may block at once.
+        // The timeout starts first, because the code may block at once.
         Task<Exception?> outcome = _outcome.Task.WaitAsync(timeout, time);
         Start(platform, cancellation.Token);
         Exception? failure;

@@ -4,8 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The services of one group on one node. Changes of one service run one after another, those of different
-/// services in parallel. Thread-safe.</summary>
+/// <summary>Activates and removes the services of one group on this node. Changes of one service run in sequence, and
+/// changes of different services in parallel. Thread-safe.</summary>
 /// <param name="context">The node.</param>
 /// <param name="group">The group.</param>
 /// <param name="catalogue">The services that the node offers.</param>
@@ -121,7 +121,7 @@ internal sealed class ServiceHost(
     /// <summary>Waits until the node runs what the ledger states, or the service has failed. Never throws.</summary>
     public Task SettleAsync(string service) => IgnoreAsync(UpdateAsync(service, [], retries: false));
 
-    /// <summary>Sets up a service again that has failed. Never throws.</summary>
+    /// <summary>Retries the setup of a failed service. Never throws.</summary>
     public Task RetryAsync(string service) => IgnoreAsync(UpdateAsync(service, [], retries: true));
 
     /// <summary>Removes all services; later changes have no effect.</summary>

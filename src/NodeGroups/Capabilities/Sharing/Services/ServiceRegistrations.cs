@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>The registrations of one service for one group: handlers, and actions to run at its removal.
-/// Thread-safe.</summary>
+/// <summary>Holds the handlers and removal actions that a service has registered for one group, until the service is
+/// removed. Thread-safe.</summary>
 internal sealed class ServiceRegistrations(HandlerTable table, GroupName group, string service) : IServiceRegistrations
 {
     private readonly Lock _lock = new();
@@ -52,7 +52,7 @@ internal sealed class ServiceRegistrations(HandlerTable table, GroupName group, 
     }
 
     /// <summary>Removes all handlers and waits for running ones. From now on nothing can be registered.</summary>
-    /// <returns>False if some still run after the time-out.</returns>
+    /// <returns>False if handlers are still running after the timeout.</returns>
     public async Task<bool> RemoveHandlersAsync(TimeSpan timeout, TimeProvider time)
     {
         lock (_lock)

@@ -1,10 +1,11 @@
 namespace NodeGroups;
 
-/// <summary>Records which services of a node wait for changes of others that their own code has requested, and finds
-/// those that would wait for themselves. Thread-safe.</summary>
+/// <summary>Detects deadlocks among the services of a node with a wait-for graph. Thread-safe.</summary>
+/// <remarks>A service's factory or removal action can change another service and await the result. If A waits for B
+/// while B waits for A, neither could finish.</remarks>
 internal sealed class ServiceWaits
 {
-    /// <summary>The limit of services that wait in a chain, each for the next; further ones are ignored.</summary>
+    /// <summary>The maximum length of a chain of waiting services. Further services are ignored.</summary>
     public const int ChainLimit = 64;
 
     private readonly Lock _lock = new();
@@ -18,7 +19,7 @@ internal sealed class ServiceWaits
     /// <paramref name="service"/>.</param>
     /// <param name="service">The service that is about to change.</param>
     /// <param name="isBusy">Whether another change of the service is running.</param>
-    /// <returns>Null if that change waits for a service in the chain.</returns>
+    /// <returns>Null if the running change waits for a service in the chain, which would deadlock.</returns>
     public IDisposable? TryAdd(IReadOnlyList<string> chain, string service, bool isBusy)
     {
         (string Waiting, string For)[] waits = [.. chain.Zip(chain.Skip(1).Append(service))];
