@@ -3,18 +3,21 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Spreads the calls that any member may answer. Thread-safe.</summary>
+/// <summary>Balances the load of calls to any one member of a group, by choosing the order in which members are tried.
+/// Thread-safe.</summary>
 internal sealed class CallBalancer(INodeLoop loop)
 {
-    /// <summary>Bounds the entries of members that have left. The next calls restore the others.</summary>
+    /// <summary>Bounds the entries of departed members. The table is cleared at this size, and later calls refill
+    /// it.</summary>
     private const int EntriesLimit = 16_384;
 
-    /// <summary>Members that have lacked a handler take no load, however prompt they are. They are still called, as they may get one.</summary>
+    /// <summary>Members that lacked a handler do not count as capacity. They are still called, because they may
+    /// register one.</summary>
     private readonly ConcurrentDictionary<(NodeId Member, GroupName Group, string Method), bool> _withoutHandler = new();
     private readonly SpareCapacity<(GroupName Group, string Method)> _capacity = new();
 
-    /// <summary>Puts members in random order, but suspected ones last, and before them the slow ones if the rest has
-    /// <see cref="SpareCapacity{TService}"/>.</summary>
+    /// <summary>Shuffles the members, and moves suspect members to the end. Slow members go just before them, if the
+    /// rest have <see cref="SpareCapacity{TService}"/>.</summary>
     public void Draw(Member[] members, GroupName group, string method)
     {
         loop.Random.Shuffle(members);

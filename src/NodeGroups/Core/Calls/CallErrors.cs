@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Creates the errors that a caller sees.</summary>
+/// <summary>Creates the errors and messages that the caller of a failed call sees.</summary>
 internal static class CallErrors
 {
     /// <summary>Describes a call that has ended without a result.</summary>

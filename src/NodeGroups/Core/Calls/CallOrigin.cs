@@ -2,14 +2,15 @@ using System.Diagnostics;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The text that travels with a call: its trace context, and whether a handler makes the call.</summary>
-/// <remarks>The W3C format starts with its version, <c>00</c>. Calls of handlers have <c>01</c> there, and nothing else
-/// without a trace. Older nodes read the same trace from it.</remarks>
+/// <summary>Encodes the trace context of a call, together with a flag that says whether a handler made the
+/// call.</summary>
+/// <remarks>A W3C trace context starts with its version, <c>00</c>. A handler's call has <c>01</c> instead, or only
+/// <c>01</c> if there is no trace. Older nodes still read the same trace from it.</remarks>
 internal static class CallOrigin
 {
     private const string HandlerMark = "01";
 
-    /// <summary>Returns the text of a call that the running code makes.</summary>
+    /// <summary>Returns the trace context and flag for a call that the current code makes.</summary>
     public static string Write(bool isFromHandler)
     {
         string trace = Activity.Current switch

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A call of this node that has not ended.</summary>
+/// <summary>An outgoing call that awaits its reply. The object also serves as the input that starts the call on the
+/// node's loop.</summary>
 /// <remarks>The awaiting code continues on the thread that calls <see cref="End"/>.</remarks>
 internal abstract class CallWaiter : ILoopInput
 {
@@ -58,7 +59,7 @@ internal abstract class CallWaiter : ILoopInput
     /// <summary>Returns the payload for a handler of this node, which may keep it.</summary>
     protected virtual ReadOnlyMemory<byte> Detach(ReadOnlyMemory<byte> payload) => payload;
 
-    /// <summary>From now on, the token cancels the call.</summary>
+    /// <summary>Registers the cancellation token, so that it cancels the call.</summary>
     protected void CancelWithToken() =>
         _registration = _cancellationToken.UnsafeRegister(static state => ((CallWaiter)state!).Cancel(), this);
 
@@ -82,9 +83,8 @@ internal abstract class CallWaiter : ILoopInput
         return reply;
     }
 
-    /// <summary>Releases everything, so that the next call can use this object. Only after
-    /// <see cref="ReadReply"/>.</summary>
-    /// <returns>False if the loop may still use it: the node stops.</returns>
+    /// <summary>Clears this object for reuse by another call. Call it only after <see cref="ReadReply"/>.</summary>
+    /// <returns>False if the loop may still use the object, which happens at shutdown.</returns>
     protected bool TryReset()
     {
         if (!_hasEntered)
@@ -105,6 +105,6 @@ internal abstract class CallWaiter : ILoopInput
     private bool IsForItself(MachineSettings node) =>
         Target.Id.IsNone ? Target.Address == node.Address : Target.Id == node.Id;
 
-    /// <summary>Cancels the call, which still ends through the machine.</summary>
+    /// <summary>Requests cancellation. The protocol's state machine then ends the call.</summary>
     private void Cancel() => _loop.Post(new CancelCall(Token));
 }

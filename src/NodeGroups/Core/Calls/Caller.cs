@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Calls other nodes.</summary>
+/// <summary>Makes this node's outgoing calls: serializes the argument, posts the call to the node's loop, and reads the
+/// reply.</summary>
 internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments? arguments = null)
 {
     public INodeLoop Loop => loop;
@@ -28,7 +29,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
         }
     }
 
-    /// <summary>Calls a node. The call ends at its time-out at the latest. Await it once.</summary>
+    /// <summary>Calls a node. The call ends at its timeout at the latest. Await it once.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
     /// <exception cref="ObjectDisposedException">The node stopped.</exception>
     public ValueTask<RawReply> CallAsync(OutgoingCall call, CancellationToken cancellationToken)
@@ -43,13 +44,12 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
         return posting.IsCompletedSuccessfully ? waiter.WaitAsync() : WaitForRoomAsync(posting, waiter);
     }
 
-    /// <summary>Writes the argument, calls a node and reads the value. The call ends at its time-out at the
-    /// latest.</summary>
+    /// <summary>Serializes the argument, calls a node and reads the result, within the timeout.</summary>
     /// <param name="target">The node.</param>
     /// <param name="group">The group through which it is called; none for a call to one node.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="timeout">The time-out.</param>
+    /// <param name="timeout">The timeout.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="CallFailedException">The call failed.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>
@@ -76,7 +76,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
             new OutgoingCall(target, group, method.Name, written, timeout), waiter, cancellationToken);
     }
 
-    /// <summary>Calls a node and reads the value. The call ends at its time-out at the latest.</summary>
+    /// <summary>Calls a node and reads the result, within the timeout.</summary>
     /// <remarks>Applications may await the result more than once, so a task holds it.</remarks>
     /// <exception cref="CallFailedException">The call failed.</exception>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

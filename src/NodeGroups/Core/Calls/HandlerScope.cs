@@ -1,9 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>One run of a handler: finds it from the running code, also after an <c>await</c>, and cancels its
-/// token.</summary>
-/// <remarks>What a handler leaves behind, such as a timer or a task, keeps this object. So it is never used again, and
-/// releases the handler at its end.</remarks>
+/// <summary>The ambient context and cancellation source of one run of a handler. It flows across <c>await</c>, so that
+/// outgoing calls can find the handler that makes them.</summary>
+/// <remarks>Timers and tasks that a handler starts can keep this object alive. So it is never reused, and it drops its
+/// reference to the handler when the run ends.</remarks>
 internal sealed class HandlerScope(ICallingHandler handler) : CancellationTokenSource
 {
     private static readonly AsyncLocal<HandlerScope?> s_current = new();
@@ -16,21 +16,22 @@ internal sealed class HandlerScope(ICallingHandler handler) : CancellationTokenS
     /// <summary>The run to which this code belongs; null outside of handlers.</summary>
     public static HandlerScope? Current => s_current.Value is { _handler: not null } scope ? scope : null;
 
-    /// <summary>Whether the handler need not start.</summary>
+    /// <summary>Whether the run was cancelled, so that the handler need not start.</summary>
     public bool IsRefused
     {
         get => _isRefused;
         set => _isRefused = value;
     }
 
-    /// <summary>Whether the handler has neither ended nor waited.</summary>
+    /// <summary>Whether the handler has neither returned nor reached its first asynchronous wait.</summary>
     public bool HoldsThread
     {
         get => _holdsThread;
         set => _holdsThread = value;
     }
 
-    /// <summary>Returns whether the handler has neither ended nor waited since the last call. For one thread.</summary>
+    /// <summary>Returns whether the handler has held its thread since the previous check. Only one thread may call
+    /// it.</summary>
     public bool StillHoldsThread()
     {
         bool held = _heldThread;

@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>A running handler that makes calls of its own. While it waits for one, others may take its place.</summary>
+/// <summary>Is notified when a running handler starts or ends an outgoing call, so that nested calls can use the
+/// handler's slot while it waits.</summary>
 /// <remarks>Notifications of a run that has ended meanwhile have no effect.</remarks>
 internal interface ICallingHandler
 {

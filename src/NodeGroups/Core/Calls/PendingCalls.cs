@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The calls of a node that have not ended. Thread-safe.</summary>
+/// <summary>Tracks a node's outgoing calls that are in flight, and completes them when their outcomes arrive.
+/// Thread-safe.</summary>
 /// <remarks>The code that awaits a call continues on the thread pool, never on the loop.</remarks>
 internal sealed class PendingCalls
 {

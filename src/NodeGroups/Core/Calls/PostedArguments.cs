@@ -2,16 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps the arguments of an application's calls from piling up before the loop in a small heap.
-/// Thread-safe.</summary>
-/// <remarks>Each is a copy, and threads can make those faster than the loop turns them into frames, which alone have a
-/// share of the heap. So after some bytes, the caller lets the loop catch up. That waits for no peer and no other
-/// thread of the pool.</remarks>
-/// <param name="limit">The bytes after which a caller does so.</param>
+/// <summary>Applies back-pressure to an application's calls, so that their serialized arguments cannot fill a small
+/// heap while they wait for the node's loop. Thread-safe.</summary>
+/// <remarks>Threads can serialize arguments faster than the loop turns them into frames, and only frames have a memory
+/// budget. So after a number of bytes, the caller waits for the loop to catch up. That wait depends on no peer and no
+/// other pool thread.</remarks>
+/// <param name="limit">The bytes after which a caller waits.</param>
 /// <param name="catchUp">Returns when the loop has processed all that was posted.</param>
 internal sealed class PostedArguments(long limit, Action catchUp)
 {
-    /// <summary>The size up to which the limit of the loop's inbox is enough.</summary>
+    /// <summary>The argument size up to which the limit of the loop's inbox is sufficient.</summary>
     private const int SmallBytes = 1024;
 
     private long _bytes;

@@ -2,12 +2,13 @@ using System.Threading.Tasks.Sources;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A call whose caller awaits the bytes of the reply, once, without another object.</summary>
+/// <summary>An outgoing call whose raw reply is awaited once. It is its own value task source, which saves an
+/// allocation.</summary>
 internal sealed class ReplyWaiter : CallWaiter, IValueTaskSource<RawReply>
 {
     private ManualResetValueTaskSourceCore<Nothing> _outcome;
 
-    /// <summary>Waits for the end. From now on, the token cancels the call.</summary>
+    /// <summary>Registers the cancellation token, and waits for the call to end.</summary>
     public ValueTask<RawReply> WaitAsync()
     {
         CancelWithToken();

@@ -1,23 +1,27 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Limits the load that moves away from slow members. Load is the usual cause of slowness, so too few prompt members
-/// would become slow in turn, and the overload would keep moving from one to the next. Thread-safe.</summary>
-/// <remarks>Service discovery compiles this file, too.</remarks>
+/// <summary>Decides whether the responsive members have enough capacity to take over the load of slow members.
+/// Thread-safe.</summary>
+/// <remarks>Load is the usual cause of slowness, so moving it to too few members would only move the overload. Slow
+/// members are therefore avoided only if at least two thirds of all members are responsive. Service discovery compiles
+/// this file, too.</remarks>
 /// <typeparam name="TService">Identifies the members that share a load.</typeparam>
 internal sealed class SpareCapacity<TService>
     where TService : notnull
 {
-    /// <summary>Hysteresis: overloaded members recover one after another, and avoiding the last would overload the others again.</summary>
+    /// <summary>Hysteresis: overloaded members recover one by one, and avoiding the last would overload the others
+    /// again.</summary>
     private const int HoldSeconds = 60;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<TService, TimeSpan> _holdEnds = [];
 
-    /// <summary>Records the state of a service, and returns whether its prompt members may get all its load.</summary>
+    /// <summary>Records the state of a service, and returns whether its responsive members may get all its
+    /// load.</summary>
     /// <param name="service">The service.</param>
     /// <param name="prompt">The number of members that would remain.</param>
     /// <param name="slow">The number that would be avoided.</param>
-    /// <param name="all">The number of both, and of those that are avoided anyway.</param>
+    /// <param name="all">The number of all members, including members that are avoided anyway.</param>
     /// <param name="now">A monotonic time.</param>
     public bool TryAvoidSlow(TService service, int prompt, int slow, int all, TimeSpan now)
     {

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A call whose caller awaits the value in a task. The thread that ends the call reads the value, and keeps
-/// this object for its next call.</summary>
+/// <summary>An outgoing call whose deserialized result is awaited as a task. The thread that ends the call reuses this
+/// object for its next call.</summary>
 internal sealed class ValueWaiter<TReply> : CallWaiter
 {
     [ThreadStatic]
@@ -19,7 +19,7 @@ internal sealed class ValueWaiter<TReply> : CallWaiter
     /// <summary>The task. Get it before the call is posted.</summary>
     public Task<TReply> Value => _value.Task;
 
-    /// <summary>Room for the argument.</summary>
+    /// <summary>The buffer for the serialized argument.</summary>
     public PayloadBuffer Buffer { get; } = new();
 
     /// <summary>Returns the free object of this thread, or a new one.</summary>
@@ -31,7 +31,7 @@ internal sealed class ValueWaiter<TReply> : CallWaiter
         return waiter;
     }
 
-    /// <summary>Notes that the call was posted. From now on, the token cancels it.</summary>
+    /// <summary>Records that the call was posted, and registers the cancellation token.</summary>
     public void OnPosted()
     {
         CancelWithToken();

@@ -1,7 +1,8 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Objects that wait for an answer of the loop, by token. Thread-safe.</summary>
-/// <remarks>A token is a slot and the slot's use count, so that a late answer never finds the slot's next
+/// <summary>Stores objects that await a response from the node's loop, and finds each by a numeric token.
+/// Thread-safe.</summary>
+/// <remarks>A token combines a slot's index and generation, so that a late response never finds the slot's next
 /// object.</remarks>
 internal sealed class WaiterTable<T>
     where T : class
