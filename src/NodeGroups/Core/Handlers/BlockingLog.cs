@@ -3,13 +3,13 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Names handlers that block threads of the pool, at most every ten seconds.</summary>
+/// <summary>Detects handlers that block thread pool threads, and logs the worst at most every ten seconds.</summary>
 internal sealed class BlockingLog(ILogger logger, TimeProvider time)
 {
     private readonly RateLimit _limit = new(time, limit: 1, TimeSpan.FromSeconds(10));
 
-    /// <summary>Returns how many invocations have held a thread since the last call, and names the handler that has
-    /// held most. For one thread.</summary>
+    /// <summary>Returns how many invocations have held a thread since the previous check, and logs the handler that has
+    /// held the most. Only one thread may call it.</summary>
     public int Count(HandlerRun[] active)
     {
         HandlerRun[] blocking = [.. active.Where(static run => run.Scope.StillHoldsThread())];
@@ -18,7 +18,7 @@ internal sealed class BlockingLog(ILogger logger, TimeProvider time)
             (string method, int threads) =
                 blocking.CountBy(static run => run.Context.Method).MaxBy(static method => method.Value);
 
-            // On the pool, as what writes log lines may block, too.
+            // Logged on the thread pool, because a logging provider may block too.
             _ = Task.Run(() => CallLog.HandlerBlocks(logger, method, threads));
         }
 

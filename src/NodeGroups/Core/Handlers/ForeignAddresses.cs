@@ -5,15 +5,15 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Checks addresses that another node sends and that this one will connect to.</summary>
-/// <remarks>An address such as <c>127.0.0.1</c> means another machine on each node. No peer may make this node connect
-/// to services of its own machine or link, which may trust it.</remarks>
+/// <summary>Validates addresses that another node asks this node to connect to.</summary>
+/// <remarks>An address such as <c>127.0.0.1</c> means a different machine on each node. A peer must not make this node
+/// connect to local or link-local services, which may trust it (server-side request forgery).</remarks>
 internal static class ForeignAddresses
 {
     private const string Loopback = "a local";
 
-    /// <exception cref="CallRefusedException">An address is one of this machine or its link, no member has it, and this
-    /// node's own is of another kind.</exception>
+    /// <exception cref="CallRefusedException">An address is local, link-local or multicast, belongs to no member, and
+    /// differs in scope from this node's address.</exception>
     public static IReadOnlyList<NodeAddress> Check(INode node, IReadOnlyList<NodeAddress> addresses)
     {
         string? own = ScopeOf(node.Address.Host);
@@ -31,10 +31,11 @@ internal static class ForeignAddresses
         return addresses!;
     }
 
-    /// <summary>Returns what a host stands for if that depends on the connecting machine, else null.</summary>
+    /// <summary>Describes the scope of a host whose meaning depends on the connecting machine; otherwise returns
+    /// null.</summary>
     public static string? ScopeOf(string host)
     {
-        // A dial reaches the same place with a zone (::1%1) or a final dot (localhost.).
+        // A zone (::1%1) or a final dot (localhost.) does not change the destination.
         host = host.Split('%')[0].TrimEnd('.');
         if (HostResolver.Read(host) is not { } ip)
         {

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A registered handler of any type.</summary>
+/// <summary>The untyped base class of a method's registered handler, which the dispatcher runs with a serialized
+/// argument.</summary>
 /// <param name="method">The method's name.</param>
 /// <param name="isBuiltIn">Whether the library serves it, not the application.</param>
 /// <param name="isGossiped">For a method of the library: whether rumors may call it.</param>
@@ -14,22 +15,22 @@ internal abstract class Handler(string method, bool isBuiltIn, bool isGossiped =
 
     public bool IsGossiped => isGossiped;
 
-    /// <summary>Gets the gate that only this handler's calls pass; null for none.</summary>
+    /// <summary>Gets the startup gate for this handler alone; null for none.</summary>
     public HandlerGate? Gate { get; init; }
 
-    /// <summary>Gets whether gossiped calls from before the application's start do not reach it.</summary>
+    /// <summary>Gets whether the handler skips gossiped calls from before the application's startup.</summary>
     public bool SkipsHistory { get; init; }
 
-    /// <summary>The invocations by applications.</summary>
+    /// <summary>The queue of ordinary invocations, which no handler has made.</summary>
     public HandlerLine Line { get; } = new(isNested: false);
 
-    /// <summary>The invocations by other handlers.</summary>
+    /// <summary>The queue of nested invocations, which handlers have made.</summary>
     public HandlerLine NestedLine { get; } = new(isNested: true);
 
     /// <summary>Runs the handler.</summary>
     /// <param name="payload">The argument.</param>
     /// <param name="context">The context that the handler gets.</param>
-    /// <param name="buffer">Room for the value; null for an array of its own.</param>
+    /// <param name="buffer">The buffer for the result; null to allocate an array.</param>
     /// <param name="cancellationToken">The token that the handler gets.</param>
     public abstract ValueTask<RawReply> RunAsync(
         ReadOnlyMemory<byte> payload,
@@ -38,7 +39,7 @@ internal abstract class Handler(string method, bool isBuiltIn, bool isGossiped =
         CancellationToken cancellationToken);
 }
 
-/// <summary>A handler that reads and writes the types of its method.</summary>
+/// <summary>The base class of handlers that deserialize their method's argument and serialize its result.</summary>
 internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TReply> method, bool isGossiped = false)
     : Handler(method.Name, ReservedNames.Contains(method.Name), isGossiped)
 {
@@ -79,7 +80,7 @@ internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TRepl
     }
 }
 
-/// <summary>A registered handler.</summary>
+/// <summary>A registered handler that checks the caller's permission, and then runs a delegate.</summary>
 /// <param name="method">The method.</param>
 /// <param name="handler">The function that serves it.</param>
 /// <param name="isGossiped">For a method of the library: whether rumors may call it.</param>

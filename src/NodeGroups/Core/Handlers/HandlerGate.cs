@@ -1,9 +1,8 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps other nodes' calls from handlers whose application is still starting. It opens once.
-/// Thread-safe.</summary>
-/// <remarks>A caller can try another member, so its call is refused. A gossiped call has no second chance, so it waits
-/// here, where it takes no place of a running handler.</remarks>
+/// <summary>Keeps other nodes' calls away from handlers until the application has started. Thread-safe.</summary>
+/// <remarks>A direct call is refused, because its caller can try another member. A gossiped call is never repeated, so
+/// it waits here without occupying a handler slot.</remarks>
 internal sealed class HandlerGate
 {
     private readonly Lock _lock = new();
@@ -16,7 +15,7 @@ internal sealed class HandlerGate
     public Task Opened => _opened.Task;
 
     /// <summary>Starts a call when the gate opens, or at once if it has opened meanwhile.</summary>
-    /// <returns>False if the waiting calls have reached the limit, or their arguments the budget.</returns>
+    /// <returns>False if the waiting calls have reached the count limit or the byte budget.</returns>
     public bool TryHold(Action start, int bytes, int limit, long? budget)
     {
         lock (_lock)

@@ -1,20 +1,22 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Decides which invocations run and which wait for a place. Guarded by its user.</summary>
+/// <summary>Limits how many handler invocations run concurrently, and queues the rest until a slot is free. The owner
+/// must synchronize access.</summary>
 /// <remarks>
-/// A handler that waits for a call of its own must not block the handlers that this call needs, here or on other nodes.
-/// So <see cref="CallOrigin"/> marks nested calls, which handlers make:
+/// A plain limit could deadlock: handlers that await calls of their own could fill all slots, while those calls need
+/// slots here or on other nodes. So <see cref="CallOrigin"/> flags the calls that handlers make as <em>nested</em>.
 /// <list type="bullet">
-/// <item>An ordinary invocation keeps its place until it ends, so there are never more of them than places.</item>
-/// <item>A nested invocation uses the place of a handler that only waits for its calls, and frees its own while it
-/// waits itself. The caller's time-out and the limit of calls to one peer bound their number.</item>
+/// <item>An ordinary invocation keeps its slot until it ends, so the slots bound their number.</item>
+/// <item>A nested invocation borrows the slot of a handler that awaits a call, and frees its slot while it awaits a
+/// call itself. The caller's timeout and the limit of calls to one peer bound their number.</item>
 /// </list>
-/// Invocations of one handler may wait for something that another handler provides, and must not block that either. So
-/// there is an eighth more places for handlers that have few, and another eighth for nested calls to such handlers.
+/// A handler may also wait for something that another handler provides, so one handler must not starve the others. With
+/// a limit of 64, a handler with fewer than 8 running invocations may use 72 slots, and 80 for nested calls.
 /// </remarks>
-/// <param name="limit">The number of places.</param>
+/// <param name="limit">The number of slots.</param>
 /// <param name="queueLimit">How many invocations of each kind may wait.</param>
-/// <param name="budget">The size of the waiting arguments from which the handlers with most of them get no more; null for none.</param>
+/// <param name="budget">The total size of waiting arguments at which the largest queues refuse calls; null for no
+/// limit.</param>
 internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = null)
 {
     private readonly int _few = limit / 8;
@@ -31,7 +33,7 @@ internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = nu
 
     private int Active => _ordinaryRunning - _ordinaryInCalls + _nestedActive;
 
-    /// <summary>Gives an invocation a place, or adds it to the queue.</summary>
+    /// <summary>Gives an invocation a slot, or queues it.</summary>
     /// <returns>False if too many wait.</returns>
     public bool TryAdd(Invocation invocation, out bool runs)
     {
@@ -81,8 +83,7 @@ internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = nu
         return true;
     }
 
-    /// <summary>Removes the invocation that has waited longest among those that can have a place now, and gives it
-    /// one.</summary>
+    /// <summary>Dequeues the oldest invocation that can get a slot, and gives it the slot.</summary>
     public Invocation? TakeNext()
     {
         Invocation? next = null;
@@ -112,7 +113,7 @@ internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = nu
         _nestedWaiting = 0;
     }
 
-    /// <summary>Frees the place of an invocation that has ended.</summary>
+    /// <summary>Frees the slot of an invocation that has ended.</summary>
     public void End(Invocation invocation)
     {
         if (invocation.OpenCalls > 0)
@@ -142,8 +143,8 @@ internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = nu
         }
     }
 
-    /// <summary>Gives a handler its place again after its last call. It continues at once, whichever handler has used
-    /// the place meanwhile.</summary>
+    /// <summary>Returns a handler's slot after its last call ends. The handler continues at once, even if another
+    /// handler is using the slot.</summary>
     public void OnCallEnded(Invocation invocation)
     {
         if (--invocation.OpenCalls == 0 && invocation.HasPlace)
@@ -152,7 +153,8 @@ internal sealed class HandlerPlaces(int limit, int queueLimit, long? budget = nu
         }
     }
 
-    /// <summary>Returns whether the waiting arguments fill the budget, and a line has its part of that.</summary>
+    /// <summary>Returns whether the waiting arguments fill the budget, and this queue has at least its equal
+    /// share.</summary>
     public bool IsOverBudget(HandlerLine line) =>
         _waitingBytes >= budget && line.WaitingBytes * _waitingLines.Count >= budget;
 

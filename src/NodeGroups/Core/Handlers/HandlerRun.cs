@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>A run of a handler that may have ended.</summary>
+/// <summary>A reference to one run of a handler, by which it can be cancelled. Unlike the pooled
+/// <see cref="Invocation"/>, it stays safe to use after the run ends.</summary>
 internal readonly record struct HandlerRun(CallContext Context, HandlerScope Scope)
 {
     /// <summary>Cancels the handler's token, or keeps the handler from starting.</summary>

@@ -3,8 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The handlers of a node: its own, and those of the services of its groups. Thread-safe.</summary>
-/// <remarks>A call through a group finds the handler of the group first, then that of the node.</remarks>
+/// <summary>Finds a node's handlers by method name, including the handlers that services register for one group.
+/// Thread-safe.</summary>
+/// <remarks>For a call through a group, the group's handler takes precedence over the node's handler.</remarks>
 internal sealed class HandlerTable : IHandlerTarget
 {
     private readonly ConcurrentDictionary<(GroupName Group, string Method), Handler> _handlers = new();
@@ -50,7 +51,7 @@ internal sealed class HandlerTable : IHandlerTarget
         return new Registration(this, handler, group);
     }
 
-    /// <summary>Registers a handler for the node, in place of that which its method may have.</summary>
+    /// <summary>Registers a handler for the node, replacing any existing handler of the method.</summary>
     public void Set(Handler handler) => _handlers[(default, handler.Method)] = handler;
 
     public void Set<TRequest, TReply>(RpcMethod<TRequest, TReply> method, Func<TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler) =>

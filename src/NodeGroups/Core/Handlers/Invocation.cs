@@ -2,9 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A run of a handler, for a caller, a rumor or this node itself. When the loop has the reply to a caller,
-/// another call uses the object, so nothing else may keep it: use <see cref="Run"/>.</summary>
-/// <param name="dispatcher">The dispatcher that runs it.</param>
+/// <summary>One run of a handler, for a call, a rumor or this node itself.</summary>
+/// <remarks>The object is reused once the loop has sent the reply. Code that needs a lasting reference must keep
+/// <see cref="Run"/> instead.</remarks>
 internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler, ILoopInput
 {
     private static readonly RawReply s_failed = new(CallResult.HandlerFailed, "The handler failed.", default);
@@ -38,7 +38,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
     /// <summary>The reply to the caller. Set it before the loop gets this input.</summary>
     public RawReply Reply { get; set; }
 
-    /// <summary>What others may keep.</summary>
+    /// <summary>A reference that stays safe to use after this object is reused.</summary>
     public HandlerRun Run => new(_context, Scope);
 
     public HandlerScope Scope { get; private set; } = null!;
@@ -46,13 +46,14 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
     /// <summary>The caller's number of the call. Without a caller, <see cref="InvocationTable"/> sets it.</summary>
     public ulong CallId { get; set; }
 
-    /// <summary>Whether it came while the node was stopping.</summary>
+    /// <summary>Whether the invocation arrived during shutdown.</summary>
     public bool IsLate { get; set; }
 
-    /// <summary>Whether it has a place. This and the next properties belong to <see cref="HandlerPlaces"/>.</summary>
+    /// <summary>Whether the invocation has a slot. <see cref="HandlerPlaces"/> manages this and the next three
+    /// properties.</summary>
     public bool HasPlace { get; set; }
 
-    /// <summary>The number of calls that its handler has made and that have not ended.</summary>
+    /// <summary>The number of the handler's outgoing calls in flight.</summary>
     public int OpenCalls { get; set; }
 
     /// <summary>Its number among the invocations that had to wait.</summary>
@@ -93,7 +94,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
 
     public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
     {
-        // This node itself may keep the value.
+        // A caller on this node may keep the result, so it must not share the reused buffer.
         bool isOwn = _context.Caller == machine.Settings.Id;
         ReplyContent reply =
             new(Reply.Result, Reply.ErrorText, isOwn ? _buffer.Detach(Reply.Payload) : Reply.Payload);
@@ -115,7 +116,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         scope.HoldsThread = false;
     }
 
-    /// <summary>Runs the handler. Whatever it throws, the caller gets an answer, and the place becomes free.</summary>
+    /// <summary>Runs the handler. Whatever it throws, the caller gets a reply, and the slot is freed.</summary>
     private async Task RunAsync(HandlerScope scope)
     {
         RawReply reply = s_failed;

@@ -3,7 +3,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Logs invocations that failed or did not run. Never throws. Thread-safe.</summary>
+/// <summary>Logs handler invocations that failed or did not run, with rate limits. Never throws. Thread-safe.</summary>
 internal sealed class InvocationLog(INodeLoop loop, ILogger logger, TimeProvider timeProvider)
 {
     private readonly RateLimitedLog _failures = new(timeProvider, left => CallLog.FailuresLeftOut(logger, left));
@@ -33,7 +33,6 @@ internal sealed class InvocationLog(INodeLoop loop, ILogger logger, TimeProvider
         }
     }
 
-    /// <summary>Logs a request that this node refuses.</summary>
     public void Refused(in CallContext context, string problem, Exception? exception)
     {
         if (_failures.TryAcquire())
@@ -51,7 +50,7 @@ internal sealed class InvocationLog(INodeLoop loop, ILogger logger, TimeProvider
         }
     }
 
-    /// <summary>Logs a call that was cancelled while it waited for a place.</summary>
+    /// <summary>Logs a call that was cancelled while it waited for a slot.</summary>
     public void HadNoPlace(in CallContext context, int running, int waiting)
     {
         if (_drops.TryAcquire())

@@ -2,9 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The running and waiting invocations of a node. Thread-safe.</summary>
-/// <remarks>The library's methods have places of their own, so that the node can be administered whatever the
-/// application's handlers do. They also stop later, because those handlers need channels, values and caches.</remarks>
+/// <summary>Tracks a node's running and waiting handler invocations, and decides which are still accepted during
+/// shutdown. Thread-safe.</summary>
+/// <remarks>The library's methods have separate slots, so that the node can be administered whatever the application's
+/// handlers do. They also stop later, because the application's handlers need channels, values and caches.</remarks>
 internal sealed class InvocationTable(NodeId self, NodeOptions options, long? budget)
 {
     /// <summary>How many methods of the library may run at a time.</summary>
@@ -19,7 +20,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
     private ulong _withoutCaller;
     private bool _isClosed;
 
-    /// <summary>The number of running invocations, with those that have ended but whose answer is not posted.</summary>
+    /// <summary>The number of running invocations, including ended invocations whose reply is not posted yet.</summary>
     public int Running => _running.Count + _runningBuiltIn.Count;
 
     public bool RunsApplication => _running.Count > 0;
@@ -37,7 +38,8 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
 
     public bool IsStopping => _running.IsStopping;
 
-    /// <summary>Gets or sets whether a stopping node runs the last code of its services, which may call this node.</summary>
+    /// <summary>Gets or sets whether the node is removing its services at shutdown. Their code may call this
+    /// node.</summary>
     public bool AreServicesEnding
     {
         get => Volatile.Read(ref field);
@@ -46,7 +48,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
 
     /// <summary>Adds an invocation.</summary>
     /// <param name="invocation">The invocation.</param>
-    /// <param name="runs">Whether it has a place. Otherwise it waits.</param>
+    /// <param name="runs">Whether it got a slot. Otherwise it waits.</param>
     /// <returns><see cref="CallResult.Replied"/>, or the reason why it was not added.</returns>
     public CallResult Add(Invocation invocation, out bool runs)
     {
@@ -90,7 +92,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
-    /// <summary>Finds a cancelled invocation, and removes it if it still waits for a place.</summary>
+    /// <summary>Finds a cancelled invocation, and removes it if it still waits for a slot.</summary>
     /// <param name="key">The key of the invocation.</param>
     /// <param name="runs">Whether its handler runs. Otherwise it never will.</param>
     /// <returns>The invocation, or null if it has ended.</returns>
@@ -109,7 +111,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
-    /// <summary>Lets others use the place of a handler that makes a call.</summary>
+    /// <summary>Lends out the slot of a handler that makes a call.</summary>
     /// <returns>A waiting invocation that can run now, or null. <see cref="TakeNext"/> may return more.</returns>
     public Invocation? OnCallStarted(Invocation invocation, HandlerScope run)
     {
@@ -136,7 +138,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
-    /// <summary>Removes an invocation that has ended, and frees its place.</summary>
+    /// <summary>Removes an invocation that has ended, and frees its slot.</summary>
     /// <returns>A waiting invocation that can run now, or null. <see cref="TakeNext"/> may return more.</returns>
     public Invocation? End(Invocation invocation)
     {
@@ -148,8 +150,8 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
-    /// <summary>Returns the next waiting invocation that can have a place of the same kind as another one, or
-    /// null.</summary>
+    /// <summary>Gives a slot to the next waiting invocation of the same kind (built-in or application), and returns it,
+    /// or null.</summary>
     public Invocation? TakeNext(Invocation other)
     {
         lock (_lock)
@@ -164,7 +166,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
-    /// <summary>Notes that the answer of an invocation that has ended is posted.</summary>
+    /// <summary>Records that the reply of an ended invocation has been posted.</summary>
     public void OnAnswered(bool isBuiltIn)
     {
         lock (_lock)
@@ -173,8 +175,8 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
-    /// <summary>Refuses new invocations of the application or of the library, except those that running handlers may wait
-    /// for. Completes when none of that kind runs.</summary>
+    /// <summary>Refuses new invocations of the application or of the library, unless running handlers may wait for
+    /// them. Completes when no invocation of that kind runs.</summary>
     public Task StopAsync(bool isBuiltIn)
     {
         lock (_lock)
@@ -204,12 +206,13 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         }
     }
 
-    /// <summary>Returns whether a run has not ended: then its object may have another one.</summary>
+    /// <summary>Returns whether a run is still in progress. After its end, the invocation may have been
+    /// reused.</summary>
     private static bool IsRunning(Invocation invocation, HandlerScope run) =>
         invocation.HasPlace && invocation.Scope == run;
 
-    /// <summary>Returns whether code that still runs during a stop may have caused an invocation. The node's own late calls
-    /// do not count as such code, or a loop of them would keep it from stopping.</summary>
+    /// <summary>Returns whether code that still runs during shutdown may have caused an invocation. The node's own late
+    /// calls do not count as such code, or a chain of them could block the shutdown.</summary>
     private bool IsNeeded(Invocation invocation)
     {
         if (invocation.IsNested)

@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Registers methods of the library. A wrong request is reported to the caller as such, not as a failure of
-/// this node.</summary>
+/// <summary>Registers the handlers of built-in methods. An invalid request is refused, instead of being logged as a
+/// handler failure.</summary>
 internal static class LibraryHandlers
 {
     public static IDisposable Add<TRequest, TReply>(

@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A run of a handler that is traced or timed.</summary>
+/// <summary>Records the trace activity and the duration metric of one run of a handler.</summary>
 internal sealed class ObservedRun
 {
     private readonly INodeLoop _loop;
@@ -19,7 +19,7 @@ internal sealed class ObservedRun
         _started = loop.Now;
     }
 
-    /// <summary>Starts to observe a run. Returns null if there is no reason to.</summary>
+    /// <summary>Starts to observe a run. Returns null if neither traces nor metrics are collected.</summary>
     /// <param name="loop">The node's loop.</param>
     /// <param name="call">The call.</param>
     /// <param name="traceParent">See <see cref="CallOrigin"/>.</param>
@@ -29,7 +29,7 @@ internal sealed class ObservedRun
         return activity is null && !CallMetrics.AreHandlersTimed ? null : new ObservedRun(loop, call.Method, activity);
     }
 
-    /// <summary>Notes the exception that the handler threw.</summary>
+    /// <summary>Records the exception that the handler threw.</summary>
     public void Fail(Exception exception) =>
         _activity?.SetStatus(ActivityStatusCode.Error, ExceptionText.NameOf(exception.GetType()));
 

@@ -2,18 +2,18 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Lets the application decide whether another node may change this one.</summary>
-/// <param name="own">This node, which may do everything; none if the application decides about it, too.</param>
-/// <param name="authorize">The application's answer; null for yes.</param>
-/// <param name="option">The option that holds the answer.</param>
+/// <summary>Runs the application's authorization callback for a request that would change this node, and refuses the
+/// request unless the callback allows it.</summary>
+/// <param name="own">This node, whose requests are always allowed; none to check them too.</param>
+/// <param name="authorize">The callback; null to allow everything.</param>
+/// <param name="option">The name of the callback's option.</param>
 internal sealed class Permission(
     NodeId own, Func<CallContext, bool>? authorize, string option = "NodeOptions.Authorize")
 {
     /// <summary>Gets a function that returns whether a caller needs no permission; null for none.</summary>
     public Func<NodeId, bool>? IsFree { get; init; }
 
-    /// <exception cref="CallRefusedException">The application does not allow the request, or its answer
-    /// failed.</exception>
+    /// <exception cref="CallRefusedException">The callback denied the request, or threw an exception.</exception>
     public void Demand(in CallContext call)
     {
         if (authorize is null || call.Caller == own || IsFree?.Invoke(call.Caller) == true)

@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts the running invocations of one kind, for a stop that awaits them. Change it under the table's lock.</summary>
+/// <summary>Counts the running invocations of either the application's or the library's handlers, so that shutdown can
+/// wait for them. Change it only under the lock of <see cref="InvocationTable"/>.</summary>
 internal sealed class RunningInvocations
 {
     private volatile int _count;
