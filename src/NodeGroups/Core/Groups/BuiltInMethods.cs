@@ -14,12 +14,13 @@ internal static class BuiltInMethods
             static () => NothingJson.Default.Nothing,
             static () => LibraryJson.Default.NodeStatus);
 
-    /// <summary>Returns its argument. Older nodes reply that they do not know the method, which is as good.</summary>
+    /// <summary>Returns its argument. Older nodes reply that the method is unknown, which also proves that they are
+    /// reachable.</summary>
     public static RpcMethod<string, string> Ping { get; } =
         new("nodegroups.ping", TextFormat.Instance, TextFormat.Instance);
 
-    /// <summary>Returns when the called node has taken a draining caller out of its views. Nodes of 0.1.2338 or older do not
-    /// know the method, and would keep calling it.</summary>
+    /// <summary>Returns when the called node has removed a draining caller from its views. Nodes of 0.1.2338 or older
+    /// lack the method, and would keep calling the draining node.</summary>
     public static RpcMethod<string, bool> ConfirmDrain { get; } =
         new("nodegroups.drain", TextFormat.Instance, FlagFormat.Instance);
 
@@ -27,8 +28,8 @@ internal static class BuiltInMethods
     public static RpcMethod<string, bool> DialBack { get; } =
         new("nodegroups.dialback", TextFormat.Instance, FlagFormat.Instance);
 
-    /// <summary>Returns whether the called node subscribes to a topic in the group of all. The cache packages ask this.
-    /// Nodes of 0.1.1443 or older do not know the method.</summary>
+    /// <summary>Returns whether the called node subscribes to a topic in the group <c>all</c>. The cache packages use
+    /// it. Nodes of 0.1.1443 or older lack the method.</summary>
     public static RpcMethod<string, bool> Subscribes { get; } =
         new("nodegroups.subscribes", TextFormat.Instance, FlagFormat.Instance);
 
@@ -82,7 +83,7 @@ internal static class BuiltInMethods
         }, context.Permission);
     }
 
-    /// <summary>Dials only members: their addresses are dialled anyway.</summary>
+    /// <summary>Dials only members, because this node dials their addresses anyway.</summary>
     /// <exception cref="CallRefusedException">The caller is not in view, so this node cannot tell.</exception>
     private static async ValueTask<bool> DialBackAsync(NodeContext context, NodeId caller) =>
         context.Transport is IInspectableTransport transport

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups;
 
-/// <summary>Validates arguments of groups.</summary>
+/// <summary>Validates the group names, addresses and formats that applications pass to group operations.</summary>
 internal static class GroupArguments
 {
     public static void ThrowIfNone(GroupName group)

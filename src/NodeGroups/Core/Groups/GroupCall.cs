@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Calls the members of a group.</summary>
+/// <summary>Implements calls through a group: to one member, to any member with failover, or to all members with an
+/// optional quorum.</summary>
 internal sealed class GroupCall(Caller caller, GroupState group)
 {
     public const string QuorumReached = "The call was abandoned, because enough other members had replied.";
@@ -110,7 +111,8 @@ internal sealed class GroupCall(Caller caller, GroupState group)
         in RawReply raw, Member member, RpcMethod<TRequest, TReply> method, CallOptions options, TimeSpan latency) =>
         new ReplyReader<TReply>(method.ReplyFormat, method.Name, options.Timeout).ReadReply(raw, member, latency);
 
-    /// <summary>Returns the members in the order of the <see cref="CallBalancer"/>, then those that have joined since.</summary>
+    /// <summary>Returns the members in the order of the <see cref="CallBalancer"/>, then the members that have joined
+    /// meanwhile.</summary>
     private IEnumerable<Member> ChooseMembers(string method)
     {
         Member[] chosen = [];
@@ -147,7 +149,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
     /// <summary>Starts a call to each member.</summary>
     /// <param name="method">The method.</param>
     /// <param name="request">The argument.</param>
-    /// <param name="options">The time-out.</param>
+    /// <param name="options">The timeout.</param>
     /// <param name="rest">Cancels the calls, also when others have reached the quorum.</param>
     /// <param name="cancellationToken">The token of the application, with which a cancelled call throws.</param>
     private Task<MemberReply<TReply>>[] Start<TRequest, TReply>(

@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Publishes rumors of one node. Thread-safe.</summary>
+/// <summary>Publishes this node's messages and gossiped calls as rumors, and makes publishers wait under back-pressure.
+/// Thread-safe.</summary>
 internal sealed class RumorPublisher(NodeContext context)
 {
     private int _publications;
@@ -14,8 +15,8 @@ internal sealed class RumorPublisher(NodeContext context)
     /// <param name="kind">What the rumor carries.</param>
     /// <param name="topic">The name of the topic or method.</param>
     /// <param name="payload">The message or argument.</param>
-    /// <param name="cancellationToken">Cancels waiting for room.</param>
-    /// <returns>The rumor's id, once its first messages are on their way.</returns>
+    /// <param name="cancellationToken">Cancels waiting for capacity.</param>
+    /// <returns>The rumor's id, once its first messages are in flight.</returns>
     public ValueTask<RumorId> PublishAsync(
         GroupName group, RumorKind kind, string topic, byte[] payload, CancellationToken cancellationToken) =>
         Traces.ArePublicationsTraced
@@ -47,8 +48,8 @@ internal sealed class RumorPublisher(NodeContext context)
         Activity? activity = Traces.StartPublication(group, kind, topic);
         try
         {
-            // Without a context, each subscriber would start a trace and sample it anew. The parent's is the same for all
-            // messages of a request, so these still travel as one run.
+            // Without a trace context, each subscriber would start and sample a new trace. The parent's context is the
+            // same for all messages of a request, so they can still be batched into one run.
             Activity? carried = activity is { Recorded: true } ? activity : parent;
             string? trace = carried is { IdFormat: ActivityIdFormat.W3C } ? carried.Id : null;
             RumorId id = await PublishAsync(group, kind, topic, payload, trace, cancellationToken).ConfigureAwait(false);
