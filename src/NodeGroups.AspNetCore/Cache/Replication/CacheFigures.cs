@@ -1,8 +1,8 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The state of an instance's cache.</summary>
+/// <summary>Statistics of one instance's distributed cache, for metrics, logs and the health check.</summary>
 /// <param name="Entries">The entries with a value.</param>
-/// <param name="Bytes">The memory of entries and marks.</param>
+/// <param name="Bytes">The memory of entries and tombstones.</param>
 /// <param name="Evictions">The values that were evicted so far.</param>
 /// <param name="Writers">The present and former instances whose changes are counted.</param>
 /// <param name="IsServing">Whether reads need not wait.</param>

@@ -2,11 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The wait of an instance that stops, until another one has all its entries.</summary>
+/// <summary>Decides whether an instance that is shutting down must keep waiting for a successor to acknowledge all
+/// entries of its distributed cache.</summary>
 /// <param name="copy">This instance's copy.</param>
 /// <param name="roster">The other instances.</param>
-/// <param name="since">When the stop has begun.</param>
-/// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
+/// <param name="since">When the hand-over started.</param>
+/// <param name="isHeir">Selects the possible successors; null for all that are not shutting down.</param>
 internal sealed class CacheHandOver(
     CacheCopy copy, PeerRoster roster, TimeSpan since, Func<NodeId, bool>? isHeir = null)
 {
@@ -27,10 +28,10 @@ internal sealed class CacheHandOver(
 
     public bool MayBeTaken(TimeSpan now)
     {
-        // A selected instance may have only just started, so that its first pull is still under way.
+        // A selected instance may have only just started, so its first pull may still be in flight.
         bool mayAppear = isHeir is not null && now - since < CacheLimits.HandOver;
 
-        // A new instance copies from one at a time, so it need not pull from this one to advance.
+        // A new instance copies from one peer at a time, so it can make progress without pulling from this instance.
         return mayAppear || Heirs.Any(peer => now - TimeSpan.Max(since, peer.HeardAt) < CacheLimits.HandOver);
     }
 }

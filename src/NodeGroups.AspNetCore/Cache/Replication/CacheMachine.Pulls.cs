@@ -2,10 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-// Each instance keeps one pull open at every other. That one call is first copy, replication, confirmation and repair.
+// Each instance keeps one pull open at every peer. Pulls serve for the first copy, replication, acknowledgement and
+// repair.
 internal sealed partial class CacheMachine
 {
-    /// <summary>The peer that has the turn to send many pages; null if none has.</summary>
+    /// <summary>The one peer from which this instance is copying a backlog; null for none.</summary>
     private CachePeer? _copySource;
     private long _lastTicket;
 
@@ -29,7 +30,7 @@ internal sealed partial class CacheMachine
         return isDue ? _roster.StartPull(peer, isLeaving: _handOver is not null, needsNoLease: AdmitsSlownessTo(peer), now) : null;
     }
 
-    /// <summary>Takes the answer to a pull, or its failure.</summary>
+    /// <summary>Handles the response to a pull, or its failure.</summary>
     public void OnPullEnded(OpenPull pull, PullOutcome outcome, TimeSpan now)
     {
         NoticePause(now);
@@ -62,15 +63,15 @@ internal sealed partial class CacheMachine
 
         if (_copySource != peer)
         {
-            // The wait for the turn is no silence of the peer.
+            // Waiting for another peer's copy must not count as silence of this peer.
             peer.Await(now);
         }
 
         return _copySource == peer;
     }
 
-    /// <summary>Returns whether this instance agrees that it is the slow one of two. If it did so wrongly, every caller here
-    /// would wait for the slower one.</summary>
+    /// <summary>Returns whether this instance agrees that it is slower than a peer. If it agreed wrongly, every local
+    /// caller would wait for the slower peer.</summary>
     private bool AdmitsSlownessTo(CachePeer target)
     {
         if (_host.Pace is { IsSlow: true } or { IsLate: true } && !_host.IsSlow(target.Node.Id))
@@ -78,8 +79,8 @@ internal sealed partial class CacheMachine
             return true;
         }
 
-        // A peer behind a bad link takes its own delay for ours, so it takes two. Only one of them must seem prompt, because
-        // behind a bad link, this instance blames some of its peers.
+        // A peer behind a bad link blames this instance for its own delay, so two peers must agree. Only one of them
+        // must seem responsive, because if the bad link is here, this instance blames some of its peers.
         return _roster.Peers.Count(static peer => peer.FindsThisSlow) >= 2
             && _roster.Peers.Any(peer => peer.FindsThisSlow && !_host.IsSlow(peer.Node.Id));
     }

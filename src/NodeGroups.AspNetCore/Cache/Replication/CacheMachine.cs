@@ -2,11 +2,12 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The replication of the cache as a state machine. Reads are local, and a write returns when every instance that may
-/// answer reads has it. It has no lock, task or clock: each input takes the uptime, and one runs at a time.</summary>
-/// <remarks><c>docs/internals/distributed-cache.md</c> has its invariant and its transitions.
-/// This file has callers and ticks,
-/// <c>CacheMachine.Pulls.cs</c> what this instance requests, and <c>CacheMachine.Answers.cs</c> what it answers.</remarks>
+/// <summary>The replication protocol of the distributed cache, as a state machine. It has no lock, task or clock: each
+/// input is given the uptime, and inputs run one at a time.</summary>
+/// <remarks>Reads are local, but must not be stale. So each instance fetches the changes of every peer by long polling
+/// (a <em>pull</em>), and the response (a <em>page</em>) grants it a lease. A write returns when every lease holder has
+/// acknowledged it. <c>docs/internals/distributed-cache.md</c> has the invariant and the transitions. This file handles
+/// callers and ticks, and the other parts send and serve pulls.</remarks>
 internal sealed partial class CacheMachine
 {
     private readonly ICacheHost _host;
@@ -18,19 +19,20 @@ internal sealed partial class CacheMachine
     /// <summary>The time of the last tick, or of the end of a pause.</summary>
     private TimeSpan _awakeAt;
 
-    /// <summary>When this instance last caught up, fell behind, or woke.</summary>
+    /// <summary>When this instance last caught up, fell behind, or resumed after a pause.</summary>
     private TimeSpan _turnedAt;
     private bool _hasCaughtUp;
     private CacheHandOver? _handOver;
 
-    /// <summary>The entries from a disk, until the start has shown whether another instance runs.</summary>
+    /// <summary>The entries from disk, until startup has shown whether another instance is running.</summary>
     private Stack<CacheEntry>? _saved;
 
     /// <param name="self">This instance.</param>
-    /// <param name="bytesLimit">The most memory of the entries.</param>
+    /// <param name="bytesLimit">The memory limit of the entries.</param>
     /// <param name="pageBytes">The size of a page.</param>
     /// <param name="host">The process.</param>
-    /// <param name="saved">The entries to start with if no other instance answers, the oldest on top; null for none.</param>
+    /// <param name="saved">The entries to start with if no other instance responds, the oldest on top; null for
+    /// none.</param>
     public CacheMachine(NodeId self, long bytesLimit, int pageBytes, ICacheHost host, Stack<CacheEntry>? saved = null)
     {
         _host = host;
@@ -55,7 +57,7 @@ internal sealed partial class CacheMachine
     /// <summary>Gets whether this instance has started with the saved entries.</summary>
     public bool HasRestored { get; private set; }
 
-    /// <summary>Gets whether another instance finds this one slow, and does not wait for it.</summary>
+    /// <summary>Gets whether a peer considers this instance slow, and so does not wait for it.</summary>
     public bool IsLeftBehind => _roster.Peers.Any(static peer => peer.Held.Standing == PeerStanding.Withholding);
 
     public CacheFigures GetFigures(TimeSpan now)
@@ -71,7 +73,7 @@ internal sealed partial class CacheMachine
         };
     }
 
-    /// <summary>Admits a caller if this instance has every write that returned before its call began.</summary>
+    /// <summary>Admits a caller if this instance has every write that returned before the call started.</summary>
     /// <param name="ticket">The result of <see cref="TakeTicket"/>, or <see cref="PeerRoster.NoTicket"/> at the first attempt.</param>
     /// <param name="now">The uptime.</param>
     public bool TryAdmit(long ticket, TimeSpan now)
@@ -80,7 +82,8 @@ internal sealed partial class CacheMachine
         return _roster.MayServe(ticket, now);
     }
 
-    /// <summary>Returns the ticket of a caller that was not admitted, and lets a pull follow for it.</summary>
+    /// <summary>Triggers pulls for a caller that was not admitted, and returns its ticket: the number of the last pull
+    /// so far. Only later pulls prove that the caller's read is current.</summary>
     public long TakeTicket()
     {
         _lastTicket = _roster.LastPull;
@@ -110,7 +113,8 @@ internal sealed partial class CacheMachine
         return true;
     }
 
-    /// <summary>Sets or removes a key if the caller is admitted, because its stamp must beat all confirmed ones.</summary>
+    /// <summary>Sets or removes a key if the caller is admitted. Otherwise the new timestamp might not exceed those of
+    /// all acknowledged writes.</summary>
     public bool TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket, IWriteCaller caller, TimeSpan now)
     {
         if (!TryAdmit(ticket, now))
@@ -136,7 +140,7 @@ internal sealed partial class CacheMachine
         return removed;
     }
 
-    /// <summary>Is due at the start, and then every <see cref="CacheLimits.Tick"/>.</summary>
+    /// <summary>Must be called at startup, and then every <see cref="CacheLimits.Tick"/>.</summary>
     public void Tick(TimeSpan now)
     {
         NoticePause(now);
@@ -150,9 +154,9 @@ internal sealed partial class CacheMachine
         }
     }
 
-    /// <summary>Starts the stop, which should wait until the hand-over is over.</summary>
+    /// <summary>Starts the hand-over of the entries, for which the shutdown should wait.</summary>
     /// <param name="now">The uptime.</param>
-    /// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
+    /// <param name="isHeir">Selects the possible successors; null for all that are not shutting down.</param>
     public CacheHandOver StartHandOver(TimeSpan now, Func<NodeId, bool>? isHeir = null)
     {
         _handOver = new CacheHandOver(_copy, _roster, now, isHeir);
@@ -161,8 +165,8 @@ internal sealed partial class CacheMachine
         return _handOver;
     }
 
-    /// <summary>Lists what a disk needs: the records of tags, and then the values from the youngest to the oldest. No input may
-    /// come during the enumeration.</summary>
+    /// <summary>Lists the entries to save: the records of removed tags, and then the values, newest first. No input may
+    /// occur during the enumeration.</summary>
     /// <returns>Null if there is another instance.</returns>
     public IEnumerable<EntryPart>? ListIfAlone(TimeSpan now) => _roster.Peers.Count > 0
         ? null
@@ -179,7 +183,8 @@ internal sealed partial class CacheMachine
         _writes.Release(_roster.FindConfirmed(now), madeBy: TimeSpan.MinValue);
     }
 
-    /// <summary>Every input starts with this, so whatever runs first after a pause notices it.</summary>
+    /// <summary>Detects that this process was paused. Callers, ticks, pulls and pages all check this first, because any
+    /// of them may be the first to run after a pause.</summary>
     private void NoticePause(TimeSpan now)
     {
         if (now - _awakeAt > CacheLimits.Pause)
@@ -189,7 +194,8 @@ internal sealed partial class CacheMachine
         }
     }
 
-    /// <summary>Lets the callers continue for whom the wait is over.</summary>
+    /// <summary>Updates the peers and the recovery, completes the writes whose wait is over, and wakes all
+    /// waiters.</summary>
     private void Settle(TimeSpan now)
     {
         _roster.OnView(_host.View, now);
@@ -214,7 +220,8 @@ internal sealed partial class CacheMachine
         _host.WakePullers();
     }
 
-    /// <summary>Takes the saved entries in the step that ends the start, so that no caller and no peer sees a part of them.</summary>
+    /// <summary>Loads the saved entries in the step that ends startup, so that no caller or peer sees only some of
+    /// them.</summary>
     private void RestoreIfAlone(TimeSpan now)
     {
         if (_saved is not { } saved || !(_hasCaughtUp || HasMetOthers))
@@ -232,8 +239,8 @@ internal sealed partial class CacheMachine
         saved.Clear();
     }
 
-    /// <summary>Returns the time by which a write must have been made to return without a confirmation: each lease that is older
-    /// than such a write has ended, and each younger one came with it.</summary>
+    /// <summary>Returns the cutoff time up to which writes may return unacknowledged. After one lease duration, every
+    /// lease from before a write has expired, and every later lease was delivered with that write.</summary>
     private TimeSpan FindOutlived(TimeSpan now)
     {
         TimeSpan leaseAgo = now - CacheLimits.Lease;
@@ -242,8 +249,8 @@ internal sealed partial class CacheMachine
             return TimeSpan.MinValue;
         }
 
-        // That does not hold for the leases that are assumed after a pause, or renewed in a backlog. And the answers of a late
-        // instance may come after their pulls have timed out.
+        // This does not hold for leases that were assumed after a pause or renewed in a backlog. Also, the pages of a
+        // lagging instance may arrive after their pulls have timed out.
         bool isInDoubt = _turnedAt > leaseAgo || _roster.Peers.Any(peer => peer.Granted.IsInBacklog(now))
             || _host.Pace.Explains(CacheLimits.Lease);
         return isInDoubt ? TimeSpan.MinValue : leaseAgo;

@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Another instance. This one pulls from its <see cref="Log"/> and holds its lease, and it pulls from this one as a
-/// <see cref="Follower"/> and is granted a lease.</summary>
+/// <summary>The replication state for one other instance of the distributed cache: how far each side has read the
+/// other's changes, and the lease in each direction.</summary>
 internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICacheHost host, TimeSpan metAt)
 {
     private readonly TimeSpan _metAt = metAt;
@@ -20,33 +20,35 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
 
     public PullStep NextPull { get; private set; }
 
-    /// <summary>Gets the peer's limit; null before its first answer, and 0 for an instance of 0.1.1752.</summary>
+    /// <summary>Gets the peer's memory limit; null before its first page, and 0 for version 0.1.1752.</summary>
     public long? BytesLimit { get; private set; }
 
-    /// <summary>Gets whether the peer had its first copy when it first answered; null until then.</summary>
+    /// <summary>Gets whether the peer had its first copy when it first responded; null until then.</summary>
     public bool? HadStarted { get; private set; }
 
-    /// <summary>Gets whether the peer's last answer has said that this instance is slow.</summary>
+    /// <summary>Gets whether the peer's last page reported this instance as slow.</summary>
     public bool FindsThisSlow { get; private set; }
 
     /// <summary>Gets whether the last pull has found the peer's port closed.</summary>
     public bool HasEnded { get; private set; }
 
-    /// <summary>Gets the later of the peer's last answer and its last pull.</summary>
+    /// <summary>Gets when the peer last responded or pulled.</summary>
     public TimeSpan HeardAt => TimeSpan.Max(Held.SilentSince, Follower.PulledAt ?? TimeSpan.MinValue);
 
-    /// <summary>Returns whether the peer was met a moment ago, and has not said that it had its first copy by then.</summary>
+    /// <summary>Returns whether the peer was met recently, and has not reported that it already had its first
+    /// copy.</summary>
     public bool MayBeStarting(TimeSpan now) => HadStarted != true && now - _metAt < CacheLimits.SilenceAtStart;
 
-    /// <summary>Returns whether the peer runs, and has pulled within a lease.</summary>
+    /// <summary>Returns whether the peer is running, and has pulled within one lease duration.</summary>
     public bool IsPulling(TimeSpan now) => !HasEnded && now - Follower.PulledAt < CacheLimits.Lease;
 
-    /// <summary>Returns whether the peer has a larger limit than another, or its first answer is still due.</summary>
+    /// <summary>Returns whether the peer has a larger memory limit than another peer, or is too new to have reported
+    /// one.</summary>
     public bool MayHoldMoreThan(CachePeer other, TimeSpan now) =>
         BytesLimit is null ? other.BytesLimit is not null && now - _metAt < CacheLimits.Lease : BytesLimit > other.BytesLimit;
 
-    /// <summary>Takes the answer to a pull.</summary>
-    /// <returns>False if it does not continue the last one, and so counts as a failure.</returns>
+    /// <summary>Applies the response to a pull.</summary>
+    /// <returns>False if the page does not continue the previous page, and so counts as a failure.</returns>
     public bool TryTake(OpenPull pull, Page page, TimeSpan now)
     {
         bool wasInStep = Log.IsInStep;
@@ -61,11 +63,12 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
         BytesLimit = pull.Request.IsInStep ? BytesLimit : page.BytesLimit;
         if (!wasInStep && !page.IsBehind)
         {
-            // The peer has served on without this instance, as during its pause, so writes must wait for it from now on.
+            // The peer kept serving without this instance, for example during a pause here, so writes must wait for it.
             Granted.Assume(now);
         }
 
-        // Without a lease, such a link counts as cut. Otherwise one instance could hold up the callers of all.
+        // Without a lease, a link with very low bandwidth counts as a partition. Otherwise one instance could delay the
+        // callers of all.
         if (!page.IsTrickle)
         {
             Held.OnPage(pull, page, now);
@@ -77,7 +80,7 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
         }
         else
         {
-            // Until a withheld lease has run out, the peer's writes wait for the pull that confirms them.
+            // Until the last lease expires, the peer's writes still wait for the pull that acknowledges them.
             bool isAwaited = page.Parts.Count > 0 && Held.MayBindPeer(now);
             NextPull = Held.Standing == PeerStanding.Withholding && !isAwaited ? PullStep.OnDemand : PullStep.AtOnce;
         }
@@ -96,10 +99,10 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
         }
     }
 
-    /// <summary>Ends the rest between two pulls.</summary>
+    /// <summary>Makes a postponed pull due.</summary>
     public void OnTick() => NextPull = NextPull is PullStep.AtTick or PullStep.OnDemand ? PullStep.AtOnce : NextPull;
 
-    /// <summary>Lets the next pull go at once, because the last answer has come too late to count.</summary>
+    /// <summary>Makes the next pull due at once, because the last response came too late to count.</summary>
     public void RepeatPull() => NextPull = PullStep.AtOnce;
 
     public void OnPullsStarted(TimeSpan now)
@@ -117,7 +120,7 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
 
     public void OnRemoved() => NextPull = PullStep.Never;
 
-    /// <summary>Stops serving until the peer has answered completely, or is abandoned.</summary>
+    /// <summary>Stops serving until the peer has sent a complete page or is abandoned.</summary>
     public void Await(TimeSpan now)
     {
         Log.FallOutOfStep();

@@ -1,12 +1,13 @@
 namespace NodeGroups.Caching;
 
-/// <summary>What a read or write has to wait for because of one peer.</summary>
+/// <summary>What a read or write of the distributed cache must wait for, so that it misses no write of one
+/// peer.</summary>
 internal enum CallerNeed
 {
-    /// <summary>This instance holds the peer's lease, or the peer is frozen, dead or cut off.</summary>
+    /// <summary>This instance holds the peer's lease, or the peer is frozen, dead or partitioned.</summary>
     Nothing,
 
-    /// <summary>A complete answer to a pull that is sent after the call has begun.</summary>
+    /// <summary>A complete page for a pull that was sent after the call started.</summary>
     LaterAnswer,
 
     /// <summary>The end of a copy from the peer, for which all callers wait.</summary>

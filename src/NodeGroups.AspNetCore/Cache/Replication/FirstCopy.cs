@@ -1,8 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Reads one page of a new instance's copy, in such an order that it lacks only what has been idle longest if its source
-/// ends. First come the removals and the records of tags, and all changes since the copy began. The other entries follow, from the
-/// youngest to the oldest.</summary>
+/// <summary>Builds one page of the initial copy of the distributed cache that a new instance fetches.</summary>
+/// <remarks>The source may exit during the copy, so the most important entries go first. A forward pass sends removals,
+/// records of removed tags, and all changes since the copy started. A backward pass sends the rest, newest
+/// first.</remarks>
 /// <param name="log">The source's log.</param>
 /// <param name="page">The page to fill.</param>
 /// <param name="pull">The pull, which has a <see cref="Pull.Place"/>.</param>
@@ -16,7 +17,7 @@ internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<
     {
         bool isComplete = TryAddForward() && TryAddBackward();
 
-        // The cursor says that nothing before it is needed, so it stays until the copy is complete.
+        // The cursor means that nothing before it is needed, so it must not advance until the copy is complete.
         return isComplete ? new Page(page.Parts, log.End, IsComplete: true) : new Page(page.Parts, pull.Cursor, IsComplete: false) { Place = _place };
     }
 
@@ -65,10 +66,11 @@ internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<
     }
 }
 
-/// <summary>How far a <see cref="FirstCopy"/> has come. The new instance only sends it back. The default asks for one.</summary>
-/// <param name="Start">The end of the source's log when the copy began.</param>
-/// <param name="Forward">The position up to which the removals, records and new changes are sent.</param>
-/// <param name="ChangedAt">The time of the oldest other entry that is sent, as an uptime of the source.</param>
+/// <summary>The continuation token of a new instance's initial copy of the cache (<see cref="FirstCopy"/>). The new
+/// instance only echoes it. The default value starts a copy.</summary>
+/// <param name="Start">The end of the source's log when the copy started.</param>
+/// <param name="Forward">The position that the forward pass has reached.</param>
+/// <param name="ChangedAt">The time of the last entry of the backward pass, as an uptime of the source.</param>
 /// <param name="Backward">The position of that entry.</param>
 /// <param name="Cut">The position of the entry at which the last page ended, and to which the pull's offset belongs.</param>
 internal readonly record struct CopyPlace(long Start, long Forward, TimeSpan ChangedAt, long Backward, long Cut);

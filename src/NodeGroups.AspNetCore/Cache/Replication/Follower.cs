@@ -1,42 +1,44 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Another instance as it pulls from this one: what it has, and what it gets next.</summary>
+/// <summary>Tracks which changes of the distributed cache one peer has acknowledged, and chooses the changes for the
+/// next page that it fetches from this instance.</summary>
 internal sealed class Follower(CacheCopy copy, int pageBytes)
 {
     private readonly Dictionary<NodeId, long> _known = [];
 
-    /// <summary>What it had when this instance last pulled from it. Its own later pull can overtake its answer.</summary>
+    /// <summary>The peer's progress when this instance last pulled from it. The peer's own later pull can overtake its
+    /// response.</summary>
     private readonly Dictionary<NodeId, long> _knownAtRequest = [];
     private readonly PageSize _size = new(pageBytes);
     private Pull? _latest;
 
-    /// <summary>When the answer was given that <see cref="_latest"/> follows.</summary>
+    /// <summary>When the page before <see cref="_latest"/> was sent.</summary>
     private TimeSpan? _answeredBeforePull;
 
-    /// <summary>Gets when its last pull has arrived; null if none has.</summary>
+    /// <summary>Gets when the peer's last pull arrived; null if none has.</summary>
     public TimeSpan? PulledAt { get; private set; }
 
-    /// <summary>Gets when it has got its last answer; null if it has got none.</summary>
+    /// <summary>Gets when the last page was sent to the peer; null if none was.</summary>
     public TimeSpan? AnsweredAt { get; private set; }
 
-    /// <summary>Gets the position in the log up to which it needs nothing.</summary>
+    /// <summary>Gets the log position up to which the peer needs nothing.</summary>
     public long Cursor => _latest?.Cursor ?? 0;
 
-    /// <summary>Gets the number up to which it has the changes of this instance.</summary>
+    /// <summary>Gets the number up to which the peer has acknowledged this instance's changes.</summary>
     public long Confirmed => _known.GetValueOrDefault(copy.Self);
 
     public bool IsLeaving => _latest is { IsLeaving: true };
 
-    /// <summary>Returns whether it has all that the log had at a position, and has said so after a time. An older pull
-    /// cannot tell that it has begun to stop at the same moment.</summary>
+    /// <summary>Returns whether the peer has acknowledged the log up to a position, after a page sent since a given
+    /// time. An older pull would not show that the peer is shutting down too.</summary>
     public bool Has(long position, TimeSpan since) =>
         _latest is { IsInStep: true } && _latest.Cursor >= position && _answeredBeforePull >= since;
 
-    /// <summary>Returns the horizon of the evicted changes that it may have lacked when it gave its latest answer; null if
-    /// there are none.</summary>
+    /// <summary>Returns the horizon of the evicted changes that the peer may have lacked when it last responded; null
+    /// for none.</summary>
     public EvictionHorizon? FindMissed(TimeSpan now) => FindMissed(copy.Writers.ListEvicted(now), _knownAtRequest);
 
-    /// <summary>Records that this instance pulls from it.</summary>
+    /// <summary>Records that this instance is sending a pull to the peer.</summary>
     public void OnRequest()
     {
         _knownAtRequest.Clear();
@@ -71,7 +73,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
             : ReadPage(pull, now, mayDefer: pull.IsInStep);
         if (!page.IsComplete && pull.IsInStep)
         {
-            // A deferred entry holds the cursor back, so the next page would be this one again.
+            // A deferred entry holds the cursor back, so the next page would repeat this page.
             page = ReadPage(pull, now, mayDefer: false);
         }
 
@@ -148,9 +150,9 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         return new Page(page.Parts, cursor, IsComplete: true);
     }
 
-    /// <summary>Returns whether an entry is left to its writer, so that it travels once to each instance. One that has
-    /// replaced an unconfirmed write of this instance is not, because the next pull confirms that write. A watermark can
-    /// have replaced any record.</summary>
+    /// <summary>Returns whether an entry is left for its writer to send, so that each instance receives it once. There
+    /// are two exceptions: an entry that replaced an unacknowledged local write, because the next pull acknowledges
+    /// that write, and a lasting tag record, because a watermark may have replaced any record.</summary>
     private bool ComesDirectly(CacheEntry entry, Pull pull) =>
         entry.OwnNumber <= Confirmed && pull.HasLeaseOf(entry.Writer) && entry is not { IsPinned: true, CanBeForgotten: false };
 }

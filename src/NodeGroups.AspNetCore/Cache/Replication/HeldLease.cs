@@ -2,30 +2,31 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The lease that this instance holds from a peer: while it lasts, no write of that peer returns before this instance
-/// has it. Without it, the peer's <see cref="PeerStanding"/> says what a caller has to wait for.</summary>
-/// <param name="host">Tells whether silence is evidence.</param>
-/// <param name="metAt">When this instance has met the peer, whose writes wait from then on as if it had given a lease.</param>
+/// <summary>The read lease that this instance's distributed cache holds from a peer. While it is valid, no write of
+/// that peer returns before this instance has it. Without a valid lease, <see cref="PeerStanding"/> decides what
+/// callers wait for.</summary>
+/// <param name="host">Tells whether this process lags.</param>
+/// <param name="metAt">When the peer was met. From then on, its writes wait as if it had granted a lease.</param>
 internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
 {
     private readonly TimeSpan _metAt = metAt;
     private TimeSpan _end;
 
-    /// <summary>When the lease has surely ended at the peer, which counts it from its answer.</summary>
+    /// <summary>When the lease has certainly expired at the peer, which counts from its response.</summary>
     private TimeSpan _endAtPeer;
 
-    /// <summary>The number of the last pull that had a complete answer; 0 if none counts.</summary>
+    /// <summary>The number of the last pull that got a complete page; 0 if none counts.</summary>
     private long _completePull;
 
-    /// <summary>A peer that is not asked is not silent.</summary>
+    /// <summary>Whether pulls are being sent. Otherwise the peer's silence means nothing.</summary>
     private bool _isAsked;
 
     public PeerStanding Standing { get; private set; }
 
-    /// <summary>Gets when the peer last answered, was met, or began to be awaited.</summary>
+    /// <summary>Gets when the peer last responded, was met, or became awaited.</summary>
     public TimeSpan SilentSince { get; private set; } = metAt;
 
-    /// <summary>Gets whether callers wait for the peer until it answers or is abandoned.</summary>
+    /// <summary>Gets whether callers wait for the peer until it responds or is abandoned.</summary>
     public bool IsExpected => Standing is PeerStanding.Awaited or PeerStanding.Withholding;
 
     public bool IsValid(TimeSpan now) => _end > now;
@@ -33,10 +34,11 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
     /// <summary>Returns whether the peer's writes may still wait for this instance because of its last lease.</summary>
     public bool MayBindPeer(TimeSpan now) => _endAtPeer > now;
 
-    /// <summary>Returns whether a write of the peer has waited for this instance: by a lease, or because they had just met.</summary>
+    /// <summary>Returns whether a write of the peer waited for this instance, because of a lease or because they had
+    /// just met.</summary>
     public bool Covers(TimeSpan writtenAt, TimeSpan now) => IsValid(now) || (writtenAt >= _metAt && now - _metAt < CacheLimits.Lease);
 
-    /// <summary>Returns what a caller has to wait for, so that it sees every write that the peer has confirmed.</summary>
+    /// <summary>Returns what a caller must wait for to see every write that has returned at the peer.</summary>
     public CallerNeed FindNeed(TimeSpan now)
     {
         if (IsValid(now))
@@ -54,7 +56,7 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
         };
     }
 
-    /// <summary>Returns whether a pull that was sent after a caller took its ticket has had a complete answer.</summary>
+    /// <summary>Returns whether a pull that was sent after a caller took its ticket has got a complete page.</summary>
     public bool HasAnswerAfter(long ticket) => _completePull > ticket;
 
     /// <summary>Returns whether an expected peer has been silent for so long that this instance serves without it.</summary>
@@ -67,7 +69,8 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
 
     public void OnPullsStopped() => _isAsked = false;
 
-    /// <summary>Takes an answer. A lease counts from the sending of its pull, so it ends here before it ends at the peer.</summary>
+    /// <summary>Applies a page. The lease counts from when the pull was sent, so it expires here before it does at the
+    /// peer.</summary>
     public void OnPage(OpenPull pull, Page page, TimeSpan now)
     {
         SilentSince = now;
@@ -88,7 +91,7 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
         }
     }
 
-    /// <summary>Forgets the lease and all answers so far.</summary>
+    /// <summary>Discards the lease and all pages so far, so that callers wait for the peer.</summary>
     public void Await(TimeSpan now)
     {
         Standing = PeerStanding.Awaited;
@@ -97,11 +100,13 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
         _completePull = 0;
     }
 
-    /// <summary>Ends the last lease of a peer that withholds further ones, so that each caller asks it from now on.</summary>
+    /// <summary>Drops the last lease of a peer that withholds further leases, so that each caller needs a new
+    /// page.</summary>
     public void Surrender() => _end = default;
 
     public void Abandon() => Standing = PeerStanding.Abandoned;
 
-    /// <summary>The peer only seems silent if its answer may be waiting in this process.</summary>
+    /// <summary>Returns whether the peer is really silent. If this process lags, the response may be waiting
+    /// here.</summary>
     private bool IsEvidence(TimeSpan silence) => _isAsked && !host.Pace.Explains(silence);
 }

@@ -2,16 +2,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>What a <see cref="CacheMachine"/> knows of its process, and whom it wakes. No member may call the machine.</summary>
+/// <summary>Gives the distributed cache's state machine (<see cref="CacheMachine"/>) the date and the membership, and
+/// lets it wake waiting tasks. No member may call back into the machine.</summary>
 internal interface ICacheHost
 {
-    /// <summary>Gets the application's date in ticks, which decides stamps and expiry, but no lease.</summary>
+    /// <summary>Gets the application's date in ticks. It determines timestamps and expiry, but not leases.</summary>
     long Date { get; }
 
     /// <summary>Gets the members of the cluster.</summary>
     GroupView View { get; }
 
-    /// <summary>Gets how late this process is, and so whether a peer's silence is evidence.</summary>
+    /// <summary>Gets how much this process lags, which may explain a peer's apparent silence.</summary>
     OwnPace Pace { get; }
 
     bool IsSlow(NodeId member);
@@ -22,9 +23,9 @@ internal interface ICacheHost
     /// <summary>Lets the held pulls call <see cref="CacheMachine.TryAnswer"/>.</summary>
     void WakeHeldPulls();
 
-    /// <summary>Lets those who pull call <see cref="CacheMachine.TryStartPull"/> again.</summary>
+    /// <summary>Lets the pull loops call <see cref="CacheMachine.TryStartPull"/> again.</summary>
     void WakePullers();
 
-    /// <summary>Lets the callers try again that wait for an answer, or for the hand-over.</summary>
+    /// <summary>Wakes the callers that wait for a page or for the hand-over.</summary>
     void WakeCallers();
 }

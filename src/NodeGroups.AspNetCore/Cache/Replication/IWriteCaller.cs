@@ -1,14 +1,15 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The caller of a write, which waits for the other instances.</summary>
+/// <summary>Receives the result of a write to the distributed cache that is waiting for acknowledgements.</summary>
 internal interface IWriteCaller
 {
     void Release(WriteResult result);
 }
 
+/// <summary>How the wait for the acknowledgements of a cache write ended.</summary>
 internal enum WriteResult
 {
-    /// <summary>Every instance that may answer reads has the write.</summary>
+    /// <summary>Every instance that may serve reads has the write.</summary>
     Confirmed,
 
     /// <summary>This instance has fallen behind since, and has not caught up in time.</summary>

@@ -2,11 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Decides which marks of removed and expired entries no instance needs. Only one that has missed a change does,
-/// and one that has vanished in silence may return.</summary>
+/// <summary>Decides which tombstones (removed or expired entries) the distributed cache can prune.</summary>
+/// <remarks>A tombstone keeps an instance that missed a removal from bringing the value back. It is needed until all
+/// peers have it, and longer if an instance has vanished silently, because that instance may return.</remarks>
 internal sealed class MarkRetention
 {
-    /// <summary>The time within which a renewal that has crossed a removal has arrived.</summary>
+    /// <summary>The time within which a renewal that raced with a removal has arrived.</summary>
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(30);
 
     /// <summary>When an instance has last vanished in silence; null if none has.</summary>
@@ -14,8 +15,8 @@ internal sealed class MarkRetention
 
     public void OnVanished(TimeSpan now) => _absentAt = now;
 
-    /// <summary>Inherits what a peer knows, or a frozen instance would bring entries back after a deployment. One of
-    /// 0.1.1752 does not tell, so an instance may just have vanished.</summary>
+    /// <summary>Adopts the peer's knowledge of vanished instances, or a frozen instance could bring entries back after
+    /// a deployment. Version 0.1.1752 does not report them, so one may just have vanished.</summary>
     public void OnPage(Page page, TimeSpan now)
     {
         TimeSpan? absentAt = page.BytesLimit == 0 ? now : now - page.AbsenceAge;
@@ -25,8 +26,8 @@ internal sealed class MarkRetention
         }
     }
 
-    /// <summary>Returns the <see cref="Page.AbsenceAge"/>. A peer that is silent now may vanish before the asker has met
-    /// it.</summary>
+    /// <summary>Returns the <see cref="Page.AbsenceAge"/>. A currently silent peer counts, because it may vanish before
+    /// the requester meets it.</summary>
     public TimeSpan? FindAbsenceAge(IReadOnlyList<CachePeer> peers, TimeSpan now) =>
         peers.Any(peer => !peer.HasEnded && now - peer.HeardAt >= CacheLimits.Lease) ? TimeSpan.Zero : now - _absentAt;
 

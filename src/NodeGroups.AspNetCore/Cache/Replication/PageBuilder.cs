@@ -1,10 +1,12 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Fills one page with the changes that a follower lacks.</summary>
+/// <summary>Fills one replication response (a page) of the distributed cache with entries, up to its size
+/// limit.</summary>
 /// <param name="copy">This instance's copy.</param>
 /// <param name="size">The size of the follower's pages.</param>
 /// <param name="now">The uptime.</param>
-/// <param name="cutsAny">Whether any value can be cut and continued. Released instances expect that only of a page's first.</param>
+/// <param name="cutsAny">Whether any value may be split across pages. Older versions expect that only of a page's first
+/// value.</param>
 internal sealed class PageBuilder(CacheCopy copy, PageSize size, TimeSpan now, bool cutsAny)
 {
     private readonly List<EntryPart> _parts = [];

@@ -1,9 +1,10 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Chooses the size of the pages for one follower, so that each arrives well within a lease.</summary>
-/// <remarks>On a thin link, whole pages would outlast their pulls and be sent again and again, so that both sides would
-/// take the link for cut. But smaller ones would not help a distant or slow instance. So a page that takes long is
-/// followed by a tiny one, and only the difference counts.</remarks>
+/// <summary>Adapts the size of the distributed cache's replication responses (pages) to one peer's bandwidth, so that
+/// each arrives well within a lease.</summary>
+/// <remarks>On a low-bandwidth link, full pages would time out and be resent forever, which looks like a partition. But
+/// smaller pages do not help a distant or slow peer. So a slow page is followed by a tiny probe page, and only the
+/// difference counts: 600 ms and 100 ms mean 500 ms of transfer.</remarks>
 /// <param name="most">The size on a fast link.</param>
 internal sealed class PageSize(int most)
 {
@@ -17,14 +18,15 @@ internal sealed class PageSize(int most)
     private int _bytes = 2 * Least;
     private (int Bytes, TimeSpan At)? _sent;
 
-    /// <summary>The page that has taken long, until the tiny one has shown why.</summary>
+    /// <summary>The last slow page, until the probe page has shown the cause.</summary>
     private (int Bytes, TimeSpan Taken)? _slow;
     private TimeSpan _roundTrip;
 
     /// <summary>Gets whether the link would take longer than a lease for a whole page.</summary>
     public bool IsLinkThin { get; private set; }
 
-    /// <summary>Returns the room in a page. Its first key is extra, since that alone can exceed a small one.</summary>
+    /// <summary>Returns the capacity of a page. The first key is extra, because it alone can exceed a small
+    /// page.</summary>
     public int GetRoom(string firstKey) => Math.Min(most, (_slow is null ? _bytes : Tiny) + (firstKey.Length * sizeof(char)));
 
     public void OnSent(Page page, TimeSpan now) => _sent = (page.Parts.Sum(static part => part.Size), now);

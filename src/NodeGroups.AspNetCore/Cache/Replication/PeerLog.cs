@@ -1,6 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>How far this instance has read a peer's log.</summary>
+/// <summary>Tracks how far this instance has read one peer's log of cache changes, and merges the pages from that peer
+/// into the local copy.</summary>
 internal sealed class PeerLog(CacheCopy copy)
 {
     /// <summary>The entry whose value has arrived up to <see cref="_offset"/>.</summary>
@@ -11,10 +12,10 @@ internal sealed class PeerLog(CacheCopy copy)
     private bool _isComparisonDue;
     private bool _isStarting;
 
-    /// <summary>Gets whether the last pull had a complete answer that still counts.</summary>
+    /// <summary>Gets whether the last pull got a complete page that still counts.</summary>
     public bool IsInStep { get; private set; }
 
-    /// <summary>Gets when the last pull was sent that had a complete answer; null if none has had one.</summary>
+    /// <summary>Gets when the last pull that got a complete page was sent; null for none.</summary>
     public TimeSpan? CompleteAt { get; private set; }
 
     /// <summary>Returns the next pull.</summary>
@@ -37,7 +38,8 @@ internal sealed class PeerLog(CacheCopy copy)
     }
 
     /// <summary>Merges a page into the copy.</summary>
-    /// <returns>False if a part does not continue the one before. The next pull then asks for the whole value.</returns>
+    /// <returns>False if a part does not continue the previous part. The next pull then requests the whole
+    /// value.</returns>
     public bool TryTake(OpenPull pull, Page page, TimeSpan now)
     {
         if (!TryMergeParts(pull, page, now))
@@ -45,7 +47,7 @@ internal sealed class PeerLog(CacheCopy copy)
             return false;
         }
 
-        // Before the progress, which would hide what this copy has missed.
+        // Evictions come first, because the updated progress would hide what this copy has missed.
         copy.MergeEvictions(page.ListEvicted(pull.SentAt));
         (_cursor, _place) = (page.Cursor, page.Place);
         foreach (WriterProgress progress in page.Known)
@@ -66,8 +68,8 @@ internal sealed class PeerLog(CacheCopy copy)
     /// <summary>Lets the next pull start at the beginning of the peer's log.</summary>
     public void Rewind() => (_unfinished, _cursor, _offset, _place) = (null, 0, 0, null);
 
-    /// <summary>Returns whether this instance may have served callers after the write of a change had returned. A lease excludes
-    /// that only for the peer's own writes, and without one, the callers of a slow instance wait.</summary>
+    /// <summary>Returns whether this instance may have served stale reads because a change arrived late. A lease rules
+    /// that out only for the peer's own writes. If the lease is withheld, callers wait instead.</summary>
     private static bool MayBeLate(CacheEntry change, CachePeer source, TimeSpan now) => source.Held.Covers(change.ChangedAt, now)
         ? change.Writer != source.Node.Id && now - change.ChangedAt >= CacheLimits.Lease
         : source.Held.Standing != PeerStanding.Withholding;
@@ -93,7 +95,7 @@ internal sealed class PeerLog(CacheCopy copy)
             }
             else
             {
-                // Without a lease, this copy may not have had what the change has replaced.
+                // Without a lease, this copy may never have seen the value that the change replaced.
                 entry.MayHideValue = entry.Value is null || !pull.Peer.Held.IsValid(now);
                 if (!_isStarting && MayBeLate(entry, pull.Peer, now))
                 {

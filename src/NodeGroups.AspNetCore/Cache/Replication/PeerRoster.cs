@@ -2,14 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The other instances: when one is added, awaited, abandoned and removed, and what all their leases together mean for
-/// a read and for a write.</summary>
-/// <param name="copy">This instance's copy.</param>
-/// <param name="pageBytes">The size of a page.</param>
-/// <param name="host">The process.</param>
+/// <summary>The other instances of the distributed cache. It adds, awaits, abandons and removes them, and decides from
+/// their leases whether a read may be served and a write may return.</summary>
 internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 {
-    /// <summary>The ticket of a caller that has not waited, for which only leases count.</summary>
+    /// <summary>The ticket (see <see cref="CacheMachine.TakeTicket"/>) of a caller that has not waited, for which only
+    /// leases count.</summary>
     public const long NoTicket = long.MaxValue;
 
     private readonly List<CachePeer> _peers = [];
@@ -19,7 +17,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     private readonly Recovery _recovery = new();
     private GroupView? _view;
 
-    /// <summary>The answers to the pulls up to this number prove nothing, as they may be older than a pause or a departure.</summary>
+    /// <summary>Responses to pulls up to this number prove nothing, because they may predate a pause or a
+    /// departure.</summary>
     private long _lastVoidPull;
 
     public IReadOnlyList<CachePeer> Peers => _peers;
@@ -29,10 +28,10 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     /// <summary>Gets the number of the latest pull, which is the ticket of a caller that comes now.</summary>
     public long LastPull { get; private set; }
 
-    /// <summary>Gets whether another instance has ever answered.</summary>
+    /// <summary>Gets whether another instance has ever responded.</summary>
     public bool HasMetOthers { get; private set; }
 
-    /// <summary>Gets whether an instance has answered that already had its first copy when it was met.</summary>
+    /// <summary>Gets whether an instance has responded that already had its first copy when it was met.</summary>
     public bool HasMetOlder { get; private set; }
 
     /// <inheritdoc cref="Recovery.HasStarted"/>
@@ -57,8 +56,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     }
 
     /// <summary>Returns the number up to which this instance's writes may return.</summary>
-    /// <remarks>All instances whose lease binds must have them. If none does, one of the slow ones must, so that one kill
-    /// loses no write.</remarks>
+    /// <remarks>Every peer with a binding lease must have acknowledged them. If there is no such peer, one slow peer
+    /// must have, so that a single crash loses no write.</remarks>
     public long FindConfirmed(TimeSpan now)
     {
         long? byAll = null;
@@ -78,8 +77,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         return byAll ?? byAnySlow ?? long.MaxValue;
     }
 
-    /// <summary>Ends the recovery if this instance knows the others, and has had all that they had a moment ago.</summary>
-    /// <returns>Whether it has so caught up.</returns>
+    /// <summary>Ends the recovery if this instance has found its peers and caught up with each.</summary>
+    /// <returns>Whether this instance has caught up.</returns>
     public bool TryEndRecovery(TimeSpan now)
     {
         foreach (CachePeer peer in _peers)
@@ -102,8 +101,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     public Peer[] ListPulling(TimeSpan now) =>
         [.. _peers.Where(peer => peer.IsPulling(now)).Select(static peer => peer.Node).Take(CacheLimits.Peers)];
 
-    /// <summary>Returns whether a peer with a larger limit is to be copied from first. After a complete answer, the others
-    /// would no longer send what the smaller one has evicted.</summary>
+    /// <summary>Returns whether a peer with a larger memory limit should be copied first. After a complete page from
+    /// the smaller peer, the others would not send what that peer has evicted.</summary>
     public bool HasLargerSource(CachePeer peer, TimeSpan now) =>
         _peers.Exists(other => other.Held.FindNeed(now) == CallerNeed.CatchUp && other.MayHoldMoreThan(peer, now));
 
@@ -182,7 +181,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         return new OpenPull(target, request with { IsLeaving = isLeaving, NeedsNoLease = needsNoLease }, ++LastPull, now);
     }
 
-    /// <summary>Adds to a page what the asker needs to know of this instance's memory, unless it knows that.</summary>
+    /// <summary>Adds this instance's memory limit and absence age to a page, unless the requester knows them.</summary>
     public Page AddMemory(Page page, Pull pull, TimeSpan now) => pull.IsInStep && page.Evicted.Count == 0
         ? page
         : page with { BytesLimit = copy.Log.BytesLimit, AbsenceAge = Marks.FindAbsenceAge(_peers, now) };
@@ -191,7 +190,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     {
         if (pull.Number <= _lastVoidPull)
         {
-            // After a pause, an answer may have waited in the socket, and a time-out says nothing about the peer.
+            // After a pause, a response may have waited in the socket, and a timeout says nothing about the peer.
             pull.Peer.RepeatPull();
         }
         else if (outcome.Page is not { } page || !TryTake(pull, page, now))
@@ -200,12 +199,12 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         }
     }
 
-    /// <summary>Handles a failed pull, and removes a peer that is not to be asked again.</summary>
+    /// <summary>Handles a failed pull, and removes a peer that should get no further pulls.</summary>
     public void OnFailure(CachePeer peer, CallResult result, bool isPortClosed, TimeSpan now)
     {
         if (peer.Log.IsInStep)
         {
-            // The peer's last changes may come through others, but only a comparison records that this copy has them.
+            // The peer's last changes may arrive through others, but only a comparison of all writers records that.
             _peers.ForEach(static other => other.Log.RequestComparison());
         }
 
@@ -259,12 +258,13 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         return true;
     }
 
-    /// <summary>An expected peer keeps its time: after a pause, the view is old, and so may be the end of a connection.</summary>
+    /// <summary>Returns whether a peer is gone. An awaited peer gets its full timeout, because after a pause, the view
+    /// and a broken connection may be old information.</summary>
     private bool IsLost(CachePeer peer, TimeSpan now) =>
         _view?.Contains(peer.Node.Id) != true && (peer.HasEnded || !(peer.Held.IsExpected || peer.IsPulling(now)));
 
-    /// <summary>Serves without a peer. If its writes did not wait for this instance, only the others have them now, and may have
-    /// got them after their last answers.</summary>
+    /// <summary>Continues without a peer. If its writes did not wait for this instance, the other peers may have
+    /// received them after their last pages, so they are queried again.</summary>
     private void Abandon(CachePeer peer, TimeSpan now)
     {
         bool mayBeAhead = peer.Held.FindNeed(now) != CallerNeed.Nothing;
@@ -293,7 +293,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         }
     }
 
-    /// <summary>A member can be declared dead sooner than its lease ends.</summary>
+    /// <summary>Removes a peer once its lease has expired. A member can be declared dead before then.</summary>
     private void RemoveAfterItsLease(CachePeer peer, TimeSpan now)
     {
         if (peer.Granted.IsValid(now))

@@ -1,19 +1,20 @@
 namespace NodeGroups.Caching;
 
-/// <summary>What another instance means for the callers of this one while this one has no lease from it.</summary>
+/// <summary>Decides whether operations on the distributed cache wait for a peer while this instance has no valid lease
+/// from it.</summary>
 internal enum PeerStanding
 {
-    /// <summary>Its last answer was a lease, or it has joined later. If it falls silent, callers do not wait, unless this
-    /// instance is too late to know that.</summary>
+    /// <summary>The peer's last page granted a lease, or the peer joined later. If it falls silent, callers do not
+    /// wait, unless this process lags too much to be sure of the silence.</summary>
     Trusted,
 
-    /// <summary>This instance may lack its writes, so callers wait for its next complete answer.</summary>
+    /// <summary>This instance may lack the peer's writes, so callers wait for its next complete page.</summary>
     Awaited,
 
-    /// <summary>It finds this instance slow, and its writes do not wait for it. Each caller needs an answer that is younger
-    /// than its call.</summary>
+    /// <summary>The peer considers this instance slow, and does not wait for it. Each call needs a page that was
+    /// requested after the call started.</summary>
     Withholding,
 
-    /// <summary>It was awaited, and has stayed silent. This instance serves without it, as one side of a cut.</summary>
+    /// <summary>The peer was awaited, but stayed silent. This instance serves without it, as in a partition.</summary>
     Abandoned,
 }

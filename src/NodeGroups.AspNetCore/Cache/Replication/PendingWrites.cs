@@ -1,6 +1,6 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The writes whose callers wait for the other instances, in their order.</summary>
+/// <summary>The queue of writes to the distributed cache that are waiting for acknowledgements.</summary>
 internal sealed class PendingWrites
 {
     private readonly Queue<(long Number, TimeSpan Since, IWriteCaller Caller)> _writes = new();
@@ -8,14 +8,14 @@ internal sealed class PendingWrites
     /// <summary>Gets the number of the latest write that has returned.</summary>
     public long Released { get; private set; }
 
-    /// <summary>Returns the number of the oldest waiting write, if that was made by a time.</summary>
+    /// <summary>Returns the number of the oldest waiting write, unless it is newer than the given time.</summary>
     public long? FindOldest(TimeSpan madeBy) => _writes.TryPeek(out var write) && write.Since <= madeBy ? write.Number : null;
 
-    /// <summary>Returns whether an instance has all writes that have returned, and holds up none that another one has. One
-    /// slow instance has to lose its lease, but a writer must not leave all behind.</summary>
-    /// <param name="confirmed">The number up to which it has the writes.</param>
+    /// <summary>Returns whether a peer has all writes that have returned, and delays no write that another peer has. A
+    /// single slow peer must lose its lease, but a fast writer must not outrun all peers.</summary>
+    /// <param name="confirmed">The number up to which the peer has the writes.</param>
     /// <param name="highest">The highest such number of all instances.</param>
-    /// <param name="madeBy">Later writes do not count as held up.</param>
+    /// <param name="madeBy">Later writes do not count as delayed.</param>
     public bool KeepsUp(long confirmed, long highest, TimeSpan madeBy)
     {
         long? waiting = FindOldest(madeBy);
@@ -25,7 +25,7 @@ internal sealed class PendingWrites
 
     public void Add(long number, IWriteCaller caller, TimeSpan now) => _writes.Enqueue((number, now, caller));
 
-    /// <summary>Ends the writes up to a number, and those that were made by a time.</summary>
+    /// <summary>Completes the writes up to a number, and all writes up to a time.</summary>
     public void Release(long confirmed, TimeSpan madeBy)
     {
         while (_writes.TryPeek(out var write) && (write.Number <= confirmed || write.Since <= madeBy))

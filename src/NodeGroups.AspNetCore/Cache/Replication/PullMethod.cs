@@ -4,7 +4,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The one method of the cache, with its formats.</summary>
+/// <summary>Defines the RPC method that replicates the distributed cache, and the binary formats of its request
+/// (<see cref="Pull"/>) and response (<see cref="Page"/>).</summary>
 internal static class PullMethod
 {
     private const int ProgressBytes = NodeId.SizeInBytes + 11;
@@ -12,7 +13,7 @@ internal static class PullMethod
     private const int PlaceBytes = 48;
     private const int PeerBytes = NodeId.SizeInBytes + NodeAddress.HostLengthLimit + 4;
 
-    /// <summary>The limit of stamps, positions and ages, which leaves room to add to them.</summary>
+    /// <summary>The limit of timestamps, positions and ages, which keeps additions from overflowing.</summary>
     private const ulong NumberLimit = long.MaxValue / 2;
 
     public static RpcMethod<Pull, Page> For(string cache) =>
@@ -38,7 +39,7 @@ internal static class PullMethod
         return !progress.Writer.IsNone;
     }
 
-    /// <summary>A place is the last field, and most messages end before it.</summary>
+    /// <summary>Writes the optional last field, which most messages omit.</summary>
     private static void WritePlace(ref WireWriter writer, CopyPlace? optional)
     {
         if (optional is { } place)
@@ -197,7 +198,8 @@ internal static class PullMethod
                 }
                 : null;
 
-        /// <summary>Otherwise a few bytes could make the asker allocate many large values.</summary>
+        /// <summary>Checks that only the last part is unfinished. Otherwise a few bytes could cause many large
+        /// allocations.</summary>
         private static bool AreFinishedButForLast(EntryPart[] parts) =>
             parts.SkipLast(1).All(static part => part.Offset + part.Bytes.Length == (part.Length ?? 0));
 

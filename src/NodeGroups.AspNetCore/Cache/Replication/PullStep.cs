@@ -1,6 +1,6 @@
 namespace NodeGroups.Caching;
 
-/// <summary>When the next pull goes to a peer.</summary>
+/// <summary>When the distributed cache sends its next request for changes (a pull) to a peer.</summary>
 internal enum PullStep
 {
     /// <summary>When the host has started to pull, at first and after an exception.</summary>
@@ -8,14 +8,15 @@ internal enum PullStep
 
     AtOnce,
 
-    /// <summary>When the peer has the turn to send many pages. The next peer then sends only what this one did not have.</summary>
+    /// <summary>When no other peer is being copied. One copy runs at a time, so that each peer sends only what is still
+    /// missing.</summary>
     InTurn,
 
-    /// <summary>For a caller, or at the next tick. A peer that withholds its lease answers at once, so pulls would otherwise
-    /// follow each other without a pause.</summary>
+    /// <summary>When a caller needs it, or at the next tick. A peer that withholds its lease responds at once, so pulls
+    /// would otherwise form a busy loop.</summary>
     OnDemand,
 
-    /// <summary>At the next tick, after a failure. The ticks that find a peer silent are thus sure to have it asked.</summary>
+    /// <summary>At the next tick, after a failure. A peer is thus always retried before it counts as silent.</summary>
     AtTick,
 
     /// <summary>The peer is removed.</summary>

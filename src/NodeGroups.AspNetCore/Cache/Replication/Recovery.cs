@@ -1,10 +1,13 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The phase after the start and after each pause, in which an instance finds out who the others are. It also awaits
-/// the instances that the answers name, because the view may lack them yet.</summary>
+/// <summary>Tracks the phase after startup or a process pause in which the distributed cache finds the other instances
+/// before it serves again.</summary>
+/// <remarks>The membership view may be incomplete, so instances that peers list in their pages are awaited
+/// too.</remarks>
 internal sealed class Recovery
 {
-    /// <summary>Each instance is awaited once, or one that only others can reach would be awaited for ever.</summary>
+    /// <summary>Each instance is awaited only once, or an instance that only others can reach would be awaited
+    /// forever.</summary>
     private readonly HashSet<NodeId> _awaited = [];
     private Search _search;
     private TimeSpan _searchEnd;
@@ -16,10 +19,10 @@ internal sealed class Recovery
     /// <summary>How far the recovery has come in finding an instance that has started.</summary>
     private enum Search
     {
-        /// <summary>No instance has answered yet. This may be the first.</summary>
+        /// <summary>No instance has responded yet. This instance may be the first.</summary>
         Alone,
 
-        /// <summary>The recovery waits for one, up to <see cref="_searchEnd"/>.</summary>
+        /// <summary>The recovery waits for a started instance until <see cref="_searchEnd"/>.</summary>
         Looking,
 
         Found,
@@ -32,7 +35,8 @@ internal sealed class Recovery
 
     public bool IsSearching(TimeSpan now) => IsRunning && _search != Search.Found && now < _searchEnd;
 
-    /// <summary>Returns whether this instance has lately started with only a part of what the running ones had.</summary>
+    /// <summary>Returns whether this instance recently started with only some of the other instances'
+    /// entries.</summary>
     public bool IsCopyIncomplete(TimeSpan now) => HasStarted && !_hasCompleteCopy && now - _partlyCopiedAt < CacheLimits.Warning;
 
     /// <returns>Whether the instance is to be awaited now.</returns>
@@ -66,7 +70,8 @@ internal sealed class Recovery
         }
     }
 
-    /// <summary>Takes a page of an instance that was running before. Another new one may lack the same entries as this.</summary>
+    /// <summary>Records a page from an instance that was already running. Only such an instance can prove the copy
+    /// complete.</summary>
     public void OnPageOfOlderInstance(Page page, TimeSpan now)
     {
         _hasCompleteCopy |= page.IsComplete;
@@ -76,7 +81,8 @@ internal sealed class Recovery
     /// <summary>Records that a member is abandoned before its first page. It may have had all entries.</summary>
     public void OnUnheardMember(TimeSpan now) => _partlyCopiedAt = HasStarted ? _partlyCopiedAt : now;
 
-    /// <summary>Waits a moment at the start, as the member may be a new instance whose first pull is about to follow.</summary>
+    /// <summary>Extends the search at startup, because the member may be a new instance that is about to send its first
+    /// pull.</summary>
     public void OnMemberWithoutCache(TimeSpan now)
     {
         if (_search == Search.Alone && !HasStarted)
