@@ -2,19 +2,18 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace NodeGroups.Caching;
 
-/// <summary>An instance's copy of the cache. It turns reads and writes into changes, and takes those of the others.</summary>
+/// <summary>One instance's copy of the distributed cache. It records local writes and renewals as numbered changes, and
+/// merges the changes of other instances. The last writer wins.</summary>
 internal sealed class CacheCopy
 {
     private readonly Func<long> _readDate;
     private LogSweep _sweep;
     private long _lastNumber;
 
-    /// <summary>A hybrid logical clock: a write beats all changes that this copy has had, also the evicted ones.</summary>
+    /// <summary>A hybrid logical clock, so that a write supersedes all changes seen here, including evicted
+    /// ones.</summary>
     private long _highestStamp;
 
-    /// <param name="self">This instance.</param>
-    /// <param name="bytesLimit">The most memory of the entries.</param>
-    /// <param name="readDate">Returns the application's date, in ticks.</param>
     public CacheCopy(NodeId self, long bytesLimit, Func<long> readDate)
     {
         Self = self;
@@ -33,16 +32,19 @@ internal sealed class CacheCopy
     /// <summary>Gets the number of this instance's latest change.</summary>
     public long Written => Writers.KnownOf(Self);
 
-    /// <summary>Gets or sets the smallest limit of all instances, which is the first to evict an entry.</summary>
+    /// <summary>Gets or sets the smallest memory limit among all instances. That instance evicts an entry
+    /// first.</summary>
     public long SmallestLimit { get; set; }
 
-    /// <summary>Gets the number of changes that have come after this instance may have served what they replace.</summary>
+    /// <summary>Gets the number of changes that arrived after this instance may have served the values that they
+    /// replace.</summary>
     public long LateChanges { get; private set; }
 
     /// <summary>Gets the application's date, in ticks.</summary>
     public long Date => _readDate();
 
-    /// <summary>Returns the value of a key, and renews its entry if that nears its sliding expiry or its eviction.</summary>
+    /// <summary>Returns the value of a key, and renews the entry if it is close to its sliding expiry or to
+    /// eviction.</summary>
     public byte[]? Read(string key, TimeSpan now, out bool isRenewed)
     {
         isRenewed = false;
@@ -68,7 +70,7 @@ internal sealed class CacheCopy
     }
 
     /// <summary>Sets a key, or removes it if value and options are null.</summary>
-    /// <exception cref="InvalidOperationException">No eviction can make room.</exception>
+    /// <exception cref="InvalidOperationException">Eviction cannot free enough memory.</exception>
     public void Write(string key, byte[]? value, DistributedCacheEntryOptions? options, TimeSpan now)
     {
         long date = Date;
@@ -85,10 +87,8 @@ internal sealed class CacheCopy
         Writers.Learn(Self, entry.Number);
     }
 
-    /// <summary>Removes the next values whose keys have a prefix, as many as one page can tell.</summary>
-    /// <param name="prefix">The prefix.</param>
-    /// <param name="position">The position after which to start.</param>
-    /// <param name="now">The uptime.</param>
+    /// <summary>Removes the next batch of values whose keys have a prefix, after a log position. A batch is about one
+    /// page.</summary>
     public RemovedEntries RemoveNext(string prefix, long position, TimeSpan now)
     {
         List<CacheEntry> found = [];
@@ -103,7 +103,7 @@ internal sealed class CacheCopy
             }
         }
 
-        // An entry that is renewed meanwhile moves to the end, so the search must reach that.
+        // An entry that is renewed meanwhile moves to the end of the log, so the search must reach the end.
         bool isDone = !Log.After(position).Any();
         long date = Date;
         found.ForEach(entry => Write(entry.Key, value: null, options: null, now));
@@ -119,9 +119,10 @@ internal sealed class CacheCopy
         LateChanges += outdates ? 1 : 0;
     }
 
-    /// <summary>Takes a change from another instance.</summary>
+    /// <summary>Merges a change, unless an evicted change may have superseded it.</summary>
     /// <param name="entry">The change.</param>
-    /// <param name="missed">The changes that this copy has evicted and that instance may have missed; null for none.</param>
+    /// <param name="missed">The changes that were evicted here and that the sender may have missed; null for
+    /// none.</param>
     /// <param name="transit">The longest time for which the change can have travelled.</param>
     /// <param name="now">The uptime.</param>
     public void Merge(CacheEntry entry, EvictionHorizon? missed, TimeSpan transit, TimeSpan now)
@@ -142,7 +143,8 @@ internal sealed class CacheCopy
         Log.Merge(entry);
     }
 
-    /// <summary>Takes what another instance has evicted. If this copy has missed none of it, it loses nothing.</summary>
+    /// <summary>Applies another instance's evictions. Entries are evicted here only if this copy missed one of those
+    /// changes.</summary>
     public void MergeEvictions(IEnumerable<EvictedChanges> evicted)
     {
         EvictionHorizon? missed = null;
@@ -152,7 +154,7 @@ internal sealed class CacheCopy
             Writers.OnChange(changes.Writer, changes.Horizon.ChangedAt);
             if (changes.Number > Writers.KnownOf(changes.Writer))
             {
-                // This copy will claim to have had those changes, and so has to warn others in their place.
+                // This copy will claim to have seen those changes, so it must report them as evicted too.
                 Writers.OnEvicted(changes);
                 missed = changes.Horizon.Join(missed);
             }
@@ -173,8 +175,10 @@ internal sealed class CacheCopy
         _sweep = new LogSweep(Log);
     }
 
-    /// <summary>Returns whether an entry has gone a third of the way, so that a read in the rest keeps it.</summary>
-    /// <remarks>A much smaller limit elsewhere counts as half of this one. Otherwise most reads would be renewals.</remarks>
+    /// <summary>Returns whether an entry is at least a third of the way to eviction, so that a read should renew
+    /// it.</summary>
+    /// <remarks>A much smaller limit elsewhere counts as half the local limit. Otherwise most reads would be
+    /// renewals.</remarks>
     private bool NearsEviction(CacheEntry entry) => Log.Bytes > SmallestLimit / 2 && !entry.IsPinned
         && Log.Turnover - entry.Turnover >= Math.Max(SmallestLimit, Log.BytesLimit / 2) / 3;
 
@@ -186,8 +190,8 @@ internal sealed class CacheCopy
         }
     }
 
-    /// <summary>Raises the watermarks over the oldest records, and forgets the older half of those. The others stay for a reader
-    /// that has just got a value, and asks for its tags next.</summary>
+    /// <summary>Raises the watermarks to cover the oldest tag records, and drops the older half of those records. The
+    /// newer half stays for a reader that has just got a value and checks its tags next.</summary>
     private void ForgetOldestRecords(TimeSpan now)
     {
         List<CacheEntry> oldest = Log.Tags.ListOldest();

@@ -1,6 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The sizes and times of the distributed cache. All instances must agree on them.</summary>
+/// <summary>The size limits, timeouts and intervals of the distributed cache. All instances must agree on
+/// them.</summary>
 internal static class CacheLimits
 {
     public const int KeyLength = 4096;
@@ -10,38 +11,39 @@ internal static class CacheLimits
     /// <summary>The most writers in a message. Entries of one that is left out may be sent needlessly.</summary>
     public const int Writers = 512;
 
-    /// <summary>The most writers whose evictions an answer lists. With more, it only names an age.</summary>
+    /// <summary>The most writers whose evictions a page lists. With more, it reports only an age.</summary>
     public const int EvictedWriters = 128;
 
     /// <summary>The most entries that a sweep or a search visits while readers wait.</summary>
     public const int Slice = 4096;
 
-    /// <summary>The most instances that an answer names.</summary>
+    /// <summary>The most instances that a page lists.</summary>
     public const int Peers = 64;
 
-    /// <summary>The smallest frame. Half of it takes the lists of an answer, and the other half a page.</summary>
+    /// <summary>The smallest supported frame. Half is for a page's lists, and half for its entries.</summary>
     public const int FrameBytes = 80 << 10;
 
     /// <summary>The longest time for which a pull waits for a write, unless the cache is idle.</summary>
     public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The time since its last answer for which an idle instance holds a pull, up to the next tick. A lease
-    /// outlasts that and a <see cref="Pause"/>.</summary>
+    /// <summary>How long after its last page an idle instance holds a pull, rounded up to a tick. A lease outlasts this
+    /// time plus a <see cref="Pause"/>.</summary>
     public static readonly TimeSpan IdleHold = 2.5 * Tick;
 
-    /// <summary>The time for which an answer can oblige its sender's writes to wait for the asker.</summary>
+    /// <summary>How long a lease makes the writes of its grantor wait for its holder.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(2);
 
     /// <summary>The gap between two ticks that counts as a pause. A lease outlasts every shorter one.</summary>
     public static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>The time without an answer after which an instance serves without another one.</summary>
+    /// <summary>The time without a response after which an instance serves without a peer.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(3);
 
-    /// <summary>The same at the start, when no user waits, and giving up may mean an empty cache.</summary>
+    /// <summary>Replaces <see cref="Silence"/> at startup, when no user is waiting and abandoning a peer may mean an
+    /// empty cache.</summary>
     public static readonly TimeSpan SilenceAtStart = TimeSpan.FromSeconds(10);
 
-    /// <summary>The time for which an instance that meets only starting ones waits for a running one.</summary>
+    /// <summary>How long an instance that meets only starting instances waits for a running instance.</summary>
     public static readonly TimeSpan Gathering = TimeSpan.FromSeconds(2);
 
     /// <summary>The time for which an instance that finds nobody after a long pause keeps looking.</summary>
@@ -50,10 +52,11 @@ internal static class CacheLimits
     public static readonly TimeSpan CallerWait = TimeSpan.FromSeconds(5);
     public static readonly TimeSpan BacklogWait = TimeSpan.FromSeconds(30);
 
-    /// <summary>The time for which an instance that stops waits for silent ones.</summary>
+    /// <summary>How long an instance that is shutting down waits for silent successors.</summary>
     public static readonly TimeSpan HandOver = TimeSpan.FromSeconds(4);
 
-    /// <summary>The time for which an instance that starts waits until another has loaded, handed over or saved its entries.</summary>
+    /// <summary>How long a starting instance waits for the folder lock while another loads, hands over or saves its
+    /// entries.</summary>
     public static readonly TimeSpan Turn = TimeSpan.FromSeconds(30);
 
     /// <summary>A stamp that is further ahead comes from a wrong clock, and must not affect other keys.</summary>
@@ -65,6 +68,7 @@ internal static class CacheLimits
     /// <summary>The time between two searches for writers that can be forgotten.</summary>
     public static readonly TimeSpan Tidying = TimeSpan.FromSeconds(30);
 
-    /// <summary>The time for which a change is remembered for an absent instance, so that it can beat older entries.</summary>
+    /// <summary>How long tombstones and evictions are remembered, so that an absent instance cannot bring older values
+    /// back.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromHours(1);
 }

@@ -2,10 +2,11 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace NodeGroups.Caching;
 
-/// <summary>When an entry expires, in ticks of UTC. The default has expired always, as a removal has.</summary>
+/// <summary>When a cache entry expires, in UTC ticks. The default value is always expired, and is used for
+/// removals.</summary>
 /// <param name="At">The expiry, unless the entry is renewed.</param>
 /// <param name="Latest">The expiry that no renewal can postpone.</param>
-/// <param name="Sliding">The time that a read guarantees; 0 for none.</param>
+/// <param name="Sliding">The sliding expiration; 0 for none.</param>
 internal readonly record struct EntryExpiry(long At, long Latest, long Sliding)
 {
     /// <exception cref="ArgumentOutOfRangeException">The absolute expiry has passed.</exception>
@@ -29,7 +30,8 @@ internal readonly record struct EntryExpiry(long At, long Latest, long Sliding)
 
     public bool NeedsRenewal(long date) => At < Latest && At - date < Sliding;
 
-    /// <summary>Gives an eighth more than is guaranteed, so that few reads have to send a renewal.</summary>
+    /// <summary>Extends the expiry by the sliding time plus an eighth, so that few reads have to replicate a
+    /// renewal.</summary>
     public EntryExpiry Renew(long date) => this with { At = Math.Min(Latest, Add(Add(date, Sliding), Sliding / 8)) };
 
     /// <summary>Returns for how long a change is valid at most, given the stamp of its write.</summary>

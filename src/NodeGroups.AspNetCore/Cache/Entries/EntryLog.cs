@@ -1,20 +1,21 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The entries of an instance: by key, in the order of their arrival, and by age. It keeps to its limit by
-/// evicting the oldest.</summary>
-/// <param name="bytesLimit">The most memory of the entries.</param>
+/// <summary>Stores one instance's entries of the distributed cache, indexed by key, by arrival (for replication) and by
+/// age. It evicts the oldest entries to stay within its memory limit.</summary>
+/// <param name="bytesLimit">The memory limit.</param>
 /// <param name="start">The position before the first entry.</param>
 internal sealed class EntryLog(long bytesLimit, long start = 0)
 {
-    /// <summary>Bytes that only replace others count an eighth. Renewals thus cannot keep causing each other, and an entry
-    /// in use is still renewed in time while such entries take up to three quarters of the cache.</summary>
+    /// <summary>Bytes that only replace others add an eighth to <see cref="Turnover"/>. Renewals thus cannot keep
+    /// triggering each other, yet entries in use are renewed in time while they fill up to three quarters of the
+    /// cache.</summary>
     private const int ReplacementDivisor = 8;
 
     private readonly Dictionary<string, CacheEntry> _byKey = new(StringComparer.Ordinal);
     private readonly SortedEntries _byArrival = new(isByAge: false);
 
-    /// <summary>The entries that are not pinned. The order of arrival would not do: an instance that merges late would
-    /// evict its own young entries first.</summary>
+    /// <summary>The unpinned entries in eviction order. By order of arrival, an instance that merges late would evict
+    /// its own recent entries first.</summary>
     private readonly SortedEntries _byAge = new(isByAge: true);
 
     public WriterTable Writers { get; } = new();
@@ -26,7 +27,7 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
 
     public long BytesLimit => bytesLimit;
 
-    /// <summary>Gets the memory of entries and marks.</summary>
+    /// <summary>Gets the memory of entries and tombstones.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Gets the number of entries that have a value.</summary>
@@ -35,13 +36,13 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
     /// <summary>Gets the number of values that were evicted.</summary>
     public long Evictions { get; private set; }
 
-    /// <summary>Gets the bytes of all changes so far. What it has gained since an entry's change tells how far that entry
-    /// has moved towards its eviction.</summary>
+    /// <summary>Gets the weighted bytes of all changes so far. Its growth since an entry's change shows how close that
+    /// entry is to eviction.</summary>
     public long Turnover { get; private set; }
 
     public CacheEntry? Find(string key) => _byKey.TryGetValue(key, out CacheEntry? entry) ? entry : null;
 
-    /// <summary>Returns whether evictions can make room for an entry.</summary>
+    /// <summary>Returns whether evictions can free enough memory for an entry.</summary>
     public bool CanHold(CacheEntry entry) => Tags.LastingBytes + entry.Bytes <= bytesLimit;
 
     /// <summary>Returns whether records of tags have to be forgotten before an entry is added.</summary>
@@ -54,7 +55,7 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
     /// <summary>Returns the entries that are not pinned and older than a change, the youngest first.</summary>
     public IEnumerable<CacheEntry> OlderThan(TimeSpan changedAt, long position) => _byAge.Before(changedAt, position);
 
-    /// <summary>Adds an entry, unless its key has a better one, and evicts what exceeds the limit.</summary>
+    /// <summary>Adds an entry unless its key has a newer version, and evicts what exceeds the limit.</summary>
     public void Merge(CacheEntry entry)
     {
         Writers.OnChange(entry.Writer, entry.ChangedAt);
@@ -81,10 +82,10 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
         }
     }
 
-    /// <summary>Evicts what changes that this log has missed can have replaced or removed.</summary>
+    /// <summary>Evicts the entries that may have been replaced or removed by changes that this log missed.</summary>
     public void EvictUpTo(EvictionHorizon missed)
     {
-        // An entry that is not known yet has just come from an instance that has had those changes.
+        // An entry beyond the known progress has just come from an instance that saw those changes.
         List<CacheEntry> doubtful =
         [
             .. _byAge.After(TimeSpan.MinValue, 0)
@@ -94,7 +95,7 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
         doubtful.ForEach(Evict);
     }
 
-    /// <summary>Turns an entry into a mark.</summary>
+    /// <summary>Turns an entry into a tombstone.</summary>
     public void FreeValue(CacheEntry entry)
     {
         Count(entry, -1);
@@ -102,8 +103,8 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
         Count(entry, 1);
     }
 
-    /// <summary>Turns a value into a mark if a forgotten record can have invalidated it. Whoever reads or sends a value calls
-    /// this first, so it does not matter when that value has arrived.</summary>
+    /// <summary>Turns a value into a tombstone if a dropped tag record may have invalidated it. This runs before each
+    /// read or send, so it does not matter when the value arrived.</summary>
     public void FreeIfInvalid(CacheEntry entry, TimeSpan now, long date)
     {
         if (entry.Value is not null && Tags.Invalidates(entry, now, date))
@@ -132,7 +133,8 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
     /// <summary>Returns an empty log that continues this one's positions and count of evictions.</summary>
     public EntryLog StartOver() => new(bytesLimit, End) { Evictions = Evictions };
 
-    /// <summary>An earlier version of the same write expires sooner, and its renewal is no revival.</summary>
+    /// <summary>Returns whether a replaced value can outlive its replacement. Versions of the same write do not count,
+    /// because renewing one revives nothing.</summary>
     private static bool CanOutlive(in EntryVersion older, in EntryVersion newer) =>
         older.Stamp != newer.Stamp && older.Expiry.Latest > newer.Expiry.At;
 
@@ -154,7 +156,7 @@ internal sealed class EntryLog(long bytesLimit, long start = 0)
         }
         catch (OutOfMemoryException)
         {
-            // The log must stay as it was, and the entry comes again.
+            // The log must stay unchanged. The entry will be sent again.
             RemoveFromOrders(entry);
             throw;
         }

@@ -1,20 +1,20 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The place of a change among those of its key.</summary>
+/// <summary>Orders the changes of one cache key, so that the last writer wins on every instance.</summary>
 /// <param name="Stamp">The date of the write, or more if its instance had seen a later one.</param>
 /// <param name="Author">A number of the instance that wrote the value, which breaks ties.</param>
 /// <param name="Expiry">The expiry. A renewal must not raise the stamp instead, or it would beat a removal.</param>
 internal readonly record struct EntryVersion(long Stamp, ulong Author, EntryExpiry Expiry)
 {
-    /// <summary>Every instance decides alike, in whatever order it receives the changes.</summary>
+    /// <summary>Returns whether this version supersedes another, regardless of the order of arrival.</summary>
     public bool Beats(in EntryVersion other) =>
         Stamp != other.Stamp ? Stamp > other.Stamp
         : Author != other.Author ? Author > other.Author
         : Expiry.At > other.Expiry.At;
 
-    /// <summary>Returns a version of the same value that beats this one, and no other write.</summary>
-    /// <remarks>A fixed expiry gets one more tick. If there is no later one, the author does, which is a random number.
-    /// Instances of 0.1.1752 accept both.</remarks>
+    /// <summary>Returns a version of the same value that supersedes this version, but no later write.</summary>
+    /// <remarks>A fixed expiry grows by one tick. If it is already the maximum, the author, a random number, grows
+    /// instead. Version 0.1.1752 accepts both.</remarks>
     public EntryVersion Renew(long date)
     {
         if (Expiry.At == long.MaxValue)

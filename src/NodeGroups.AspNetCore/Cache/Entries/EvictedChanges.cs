@@ -1,6 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The changes of one writer that a copy has evicted, and so can no longer pass on.</summary>
+/// <summary>Summarizes the changes of one writer that a copy of the distributed cache has evicted, and so cannot
+/// forward.</summary>
 /// <param name="Writer">The writer.</param>
 /// <param name="Number">Their highest number. An instance that has the writer's changes up to it has missed none.</param>
 /// <param name="Horizon">What they can have replaced.</param>

@@ -1,19 +1,16 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Frees expired and invalid values, and forgets the marks that are no longer needed. It takes a slice of the log at
-/// a time, because readers wait meanwhile.</summary>
+/// <summary>Frees the distributed cache's expired and invalidated values, and prunes unneeded tombstones. It processes
+/// one slice of the log at a time, because readers wait meanwhile.</summary>
 internal sealed class LogSweep(EntryLog log)
 {
     private readonly List<CacheEntry> _needless = [];
     private long _position;
 
-    /// <summary>Sweeps the next slice.</summary>
-    /// <param name="now">The uptime.</param>
-    /// <param name="date">The application's date.</param>
-    /// <param name="settled">The changes that the other instances have.</param>
+    /// <summary>Sweeps the next slice, given the changes that the other instances have.</summary>
     public void Advance(TimeSpan now, long date, SettledChanges settled)
     {
-        // With room to spare, marks also stay for an instance that this one has never met.
+        // While memory is plentiful, tombstones also stay for instances that were never met.
         SettledChanges trusted = log.Bytes > log.BytesLimit / 2 ? settled : default;
         _needless.Clear();
         foreach (CacheEntry entry in log.After(_position).Take(CacheLimits.Slice))
@@ -39,8 +36,8 @@ internal sealed class LogSweep(EntryLog log)
         }
     }
 
-    /// <summary>The date alone would not do. New instances copy marks, so a clock that is wrong for a moment would empty
-    /// the cache at the next deployment.</summary>
+    /// <summary>Requires both the date and the entry's age to show expiry. New instances copy tombstones, so a briefly
+    /// wrong clock would otherwise empty the cache at the next deployment.</summary>
     private static bool HasExpired(CacheEntry entry, TimeSpan now, long date) =>
         entry.Version.Expiry.At <= date && now - entry.ChangedAt >= entry.Version.Expiry.GetLifetime(entry.Version.Stamp);
 }

@@ -1,6 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The changes that all present instances have had for a while. The default has none.</summary>
+/// <summary>The cache changes that all current instances have had for a while, so that their tombstones can be pruned.
+/// The default has none.</summary>
 /// <param name="Changes">Those changes.</param>
 /// <param name="IsAnyAbsent">Whether an instance has vanished that may return without them.</param>
 internal readonly record struct SettledChanges(LogPrefix Changes, bool IsAnyAbsent)

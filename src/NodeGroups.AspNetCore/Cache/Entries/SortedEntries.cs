@@ -2,19 +2,19 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Entries in the order of a time and then of their position. They stand in short segments, so that no step
-/// takes long in a large cache.</summary>
+/// <summary>A sorted list of cache entries, ordered by time of change and then by log position. It is stored in short
+/// segments, so that inserts and removals stay fast in a large cache.</summary>
 /// <param name="isByAge">Whether <see cref="CacheEntry.ChangedAt"/> counts. If not, only the position does.</param>
 internal sealed class SortedEntries(bool isByAge)
 {
     private const int SegmentLength = 128;
 
-    /// <summary>None is empty. Each has its whole capacity, so that a removal needs no memory.</summary>
+    /// <summary>No segment is empty. Each is allocated at full capacity, so that a removal allocates nothing.</summary>
     private readonly List<List<CacheEntry>> _segments = [];
 
     public CacheEntry? First => _segments.Count == 0 ? null : _segments[0][0];
 
-    /// <summary>Returns the entries that follow a place. The list must not change meanwhile.</summary>
+    /// <summary>Returns the entries after a time and position. The list must not change meanwhile.</summary>
     public IEnumerable<CacheEntry> After(TimeSpan time, long position)
     {
         for ((int segment, int index) = FindAfter(time, position); segment < _segments.Count; segment++, index = 0)
@@ -26,7 +26,8 @@ internal sealed class SortedEntries(bool isByAge)
         }
     }
 
-    /// <summary>Returns the entries that precede a place, the nearest first. The list must not change meanwhile.</summary>
+    /// <summary>Returns the entries before a time and position, nearest first. The list must not change
+    /// meanwhile.</summary>
     public IEnumerable<CacheEntry> Before(TimeSpan time, long position)
     {
         (int segment, int index) = FindAfter(time, position - 1);
@@ -123,7 +124,8 @@ internal sealed class SortedEntries(bool isByAge)
         _segments[segment].RemoveRange(Half, Half);
     }
 
-    /// <summary>Otherwise each entry that outlives its neighbours would keep a whole segment.</summary>
+    /// <summary>Merges two short segments. Otherwise each long-lived entry could keep a whole segment
+    /// allocated.</summary>
     private void JoinIfShort(int segment)
     {
         if (segment >= 0 && segment + 1 < _segments.Count

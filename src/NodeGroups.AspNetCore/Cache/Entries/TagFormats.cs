@@ -1,7 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Knows how HybridCache and FusionCache store values, and the <em>records</em> that hold the time of a tag's
-/// removal.</summary>
+/// <summary>Recognizes the keys and values that HybridCache and FusionCache store in the distributed cache, especially
+/// the <em>records</em> of when a tag was removed.</summary>
 internal static class TagFormats
 {
     private const string FusionMarker = "__fc:t:";
@@ -9,8 +9,8 @@ internal static class TagFormats
     /// <summary>A value can be written this long after its factory has started.</summary>
     private static readonly TimeSpan s_longestFactory = TimeSpan.FromMinutes(10);
 
-    /// <summary>By <see cref="TagScope"/>. HybridCache ignores a tag of spaces, and released instances keep these keys, and
-    /// forward them, as records.</summary>
+    /// <summary>Indexed by <see cref="TagScope"/>. HybridCache ignores tags of spaces, and older versions keep and
+    /// forward these keys as ordinary records.</summary>
     private static readonly string[] s_watermarkKeys = [StoredFormat.KeyOfTag(" "), StoredFormat.KeyOfTag("  "), StoredFormat.KeyOfTag("   ")];
 
     private static readonly string s_hybridRemovalOfAll = StoredFormat.KeyOfTag("*");
@@ -46,7 +46,7 @@ internal static class TagFormats
             return createdAt <= removedAt && StoredFormat.ReadTags(entry.Value) is { Length: > 0 };
         }
 
-        // Both frameworks set a fixed expiry, which sessions lack. The date of the write stands in for that of the creation.
+        // Both libraries set a fixed expiry, which sessions lack. The write time approximates the creation time.
         EntryExpiry expiry = entry.Version.Expiry;
         return expiry.Sliding == 0 && expiry.Latest != long.MaxValue && entry.Version.Stamp - s_longestFactory.Ticks <= removedAt
             && scope switch

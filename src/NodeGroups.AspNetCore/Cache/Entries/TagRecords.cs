@@ -1,8 +1,10 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The records of removed tags in a log. No eviction takes them, so they have a bound of their own.</summary>
-/// <remarks>A record may be forgotten once a <em>watermark</em> has reached its date. That is an entry which counts as the
-/// removal of every tag up to its stamp. It replicates as any other, so whoever lacks a record gets a watermark instead.</remarks>
+/// <summary>Bounds the memory of the records that HybridCache and FusionCache write to the distributed cache when they
+/// remove a tag.</summary>
+/// <remarks>Evicting a record would make stale values valid again. So old records are replaced by a <em>watermark</em>:
+/// an entry that counts as the removal of every tag up to its timestamp. It replicates like any entry, so an instance
+/// that lacks a record gets the watermark instead.</remarks>
 /// <param name="logLimit">The limit of the whole log.</param>
 internal sealed class TagRecords(long logLimit)
 {
@@ -13,7 +15,7 @@ internal sealed class TagRecords(long logLimit)
     /// <summary>Gets the memory of the records that can be forgotten.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Gets the memory of the watermarks and the removals of all, which stay.</summary>
+    /// <summary>Gets the memory of the records that stay: watermarks, and records that clear a whole cache.</summary>
     public long LastingBytes { get; private set; }
 
     /// <summary>Gets the bound of <see cref="Bytes"/>. With the default limit, that is about 67,000 records.</summary>
@@ -56,7 +58,8 @@ internal sealed class TagRecords(long logLimit)
         }
     }
 
-    /// <summary>Returns the oldest records that can be forgotten, as few as a reader should wait for.</summary>
+    /// <summary>Returns a batch of the oldest records that can be forgotten. It is small, because readers wait
+    /// meanwhile.</summary>
     public List<CacheEntry> ListOldest()
     {
         long room = BytesLimit / 4;
@@ -75,7 +78,7 @@ internal sealed class TagRecords(long logLimit)
     {
         foreach ((CacheEntry watermark, TagScope scope) in _watermarks)
         {
-            // The record of a clock that was far ahead must not hide all values until that date.
+            // A record from a clock that was far ahead must not hide all values until that date.
             long latest = date - (now - watermark.ChangedAt).Ticks + CacheLimits.ClockSkew.Ticks;
             if (!entry.IsPinned && TagFormats.MayBeInvalid(entry, scope, Math.Min(watermark.Version.Stamp, latest)))
             {
@@ -86,8 +89,8 @@ internal sealed class TagRecords(long logLimit)
         return false;
     }
 
-    /// <summary>An application can have any number of FusionCaches. Their watermark covers values without tags, too, so it can
-    /// replace the removals of all that do not fit.</summary>
+    /// <summary>Returns whether a record clears a whole cache and is kept. FusionCaches can be numerous, so their share
+    /// is limited. Their watermark also covers untagged values, so it can replace the excess.</summary>
     private bool IsLasting(CacheEntry record) => TagFormats.IsHybridRemovalOfAll(record.Key)
         || (TagFormats.IsFusionRemovalOfAll(record.Key) && LastingBytes + record.Bytes <= BytesLimit / 4);
 }

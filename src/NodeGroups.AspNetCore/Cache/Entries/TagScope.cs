@@ -1,9 +1,10 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The values that the record of a removed tag can invalidate.</summary>
+/// <summary>Which values in the distributed cache the removal of a HybridCache or FusionCache tag can
+/// invalidate.</summary>
 internal enum TagScope
 {
-    /// <summary>The values that have the format of HybridCache, and tags.</summary>
+    /// <summary>The tagged values in HybridCache's format.</summary>
     HybridCache,
 
     /// <summary>The values whose keys have the version that FusionCache adds, as in <c>v2:</c>.</summary>

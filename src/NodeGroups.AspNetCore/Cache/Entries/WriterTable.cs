@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>What a copy has had and evicted of each writer's changes. Both are version vectors, so two instances can tell
-/// exactly whether one has missed what the other has evicted.</summary>
+/// <summary>Two version vectors of a copy of the distributed cache: the changes that it has seen from each writing
+/// instance, and those that it has evicted. They show whether one instance missed what another evicted.</summary>
 internal sealed class WriterTable
 {
     private readonly Dictionary<NodeId, Writer> _writers = [];
@@ -16,10 +16,11 @@ internal sealed class WriterTable
 
     public bool Contains(NodeId writer) => _writers.ContainsKey(writer);
 
-    /// <summary>Returns the number up to which the copy has had each change of a writer, or one that beats it.</summary>
+    /// <summary>Returns the number up to which the copy has seen each change of a writer, or a change that supersedes
+    /// it.</summary>
     public long KnownOf(NodeId writer) => _writers.GetValueOrDefault(writer)?.Known ?? 0;
 
-    /// <summary>Returns the evicted changes of a writer, unless even their marks would be gone by now.</summary>
+    /// <summary>Returns the evicted changes of a writer, unless even their tombstones would have been pruned.</summary>
     public EvictedChanges? FindEvicted(NodeId writer, TimeSpan now) =>
         _writers.GetValueOrDefault(writer)?.Evicted is { } evicted && IsRemembered(evicted, now) ? evicted : null;
 
@@ -44,8 +45,8 @@ internal sealed class WriterTable
         }
     }
 
-    /// <summary>Records the time of a writer's change. Others may evict it, and the copy must then still know that it has
-    /// had it.</summary>
+    /// <summary>Records the time of a writer's change. If others evict the change, this copy must still know that it
+    /// saw it.</summary>
     public void OnChange(NodeId writer, TimeSpan changedAt)
     {
         Writer known = Get(writer);
@@ -63,7 +64,7 @@ internal sealed class WriterTable
             changes.Writer, Math.Max(changes.Number, writer.Evicted?.Number ?? 0), changes.Horizon.Join(writer.Evicted?.Horizon));
     }
 
-    /// <summary>Forgets the departed writers of which no entry is left here, and no eviction remembered anywhere.</summary>
+    /// <summary>Forgets departed writers that have no entry here, and whose evictions no instance remembers.</summary>
     public void Tidy(IReadOnlySet<NodeId> present, TimeSpan now)
     {
         // The ages of a change differ a little between instances.
@@ -89,6 +90,7 @@ internal sealed class WriterTable
         return writer;
     }
 
+    /// <summary>What a copy of the cache has seen and evicted of one instance's changes.</summary>
     private sealed class Writer
     {
         public long Known { get; set; }
