@@ -2,8 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Lets synchronous callers wait, as those of sessions are. They hold the threads that would receive their
-/// answer, so the pool gets others meanwhile. Thread-safe.</summary>
+/// <summary>Blocks synchronous callers of the distributed cache, such as sessions, and reports their threads so that
+/// the thread pool grows. Otherwise no thread might be left to receive the responses. Thread-safe.</summary>
 internal sealed class BlockedCallers(PoolWatch? watch) : PoolUser
 {
     private int _count;

@@ -10,7 +10,7 @@ internal sealed class CacheCleaner(CacheStarter starter) : INodeGroupsCacheClean
         ArgumentException.ThrowIfNullOrEmpty(prefix);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(prefix.Length, CacheLimits.KeyLength, nameof(prefix));
 
-        // The prefix travels as UTF-8, which would change it.
+        // The prefix is sent as UTF-8, which would change an unpaired surrogate.
         return Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(prefix)) == prefix
             ? RemoveAsync(prefix, cancellationToken)
             : throw new ArgumentException("The prefix contains an unpaired surrogate.", nameof(prefix));

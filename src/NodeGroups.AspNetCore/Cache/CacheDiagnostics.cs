@@ -3,7 +3,8 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The metrics and log events of the distributed cache. None has a key or a value. Thread-safe.</summary>
+/// <summary>The metrics and log events of the distributed cache. None contains a cache key or value.
+/// Thread-safe.</summary>
 internal sealed partial class CacheDiagnostics(ILogger logger)
 {
     private const string Prefix = "nodegroups.distributed_cache.";
@@ -44,7 +45,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     public void OnWait() => Interlocked.Increment(ref _waits);
 
-    /// <summary>Takes the number of all evictions, at each tick.</summary>
+    /// <summary>Records the total number of evictions, at each tick.</summary>
     public void OnEvictions(long total, TimeSpan now)
     {
         if (total > Interlocked.Exchange(ref _evictions, total))
@@ -59,7 +60,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
         _isFull = now < _fullUntil;
     }
 
-    /// <summary>Takes <see cref="IsLeftBehind"/>, at each tick.</summary>
+    /// <summary>Updates <see cref="IsLeftBehind"/>, at each tick.</summary>
     public void OnStanding(bool isLeftBehind)
     {
         if (Interlocked.Exchange(ref _isLeftBehind, isLeftBehind) == isLeftBehind)
@@ -95,7 +96,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
 
     public void OnNotHandedOver(int entries) => LogNotHandedOver(logger, entries);
 
-    /// <summary>Takes a pull that has timed out or has had a trickle, although the peer's own pulls arrive.</summary>
+    /// <summary>Logs, once a minute, that a running peer's pages time out or arrive too slowly.</summary>
     public void OnLateAnswer(NodeAddress peer, TimeSpan now)
     {
         long minute = 1 + (long)now.TotalMinutes;

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-// Each limit is the longest wait for an instance that is not silent, as while it copies. No method throws.
+// The shutdown. Each limit bounds the wait for a successor that responds, for example while it copies. No method
+// throws.
 internal sealed partial class CacheReplica
 {
     /// <summary>Waits until an instance that stays has all entries.</summary>
@@ -42,10 +43,11 @@ internal sealed partial class CacheReplica
         Close();
     }
 
-    /// <summary>Closes the cache in the step in which another instance confirms all entries, so that no write follows.</summary>
-    /// <param name="isHeir">Selects the instances that may take the entries; null for those that stay.</param>
+    /// <summary>Closes the cache as soon as a successor acknowledges all entries, atomically, so that no write
+    /// follows.</summary>
+    /// <param name="isHeir">Selects the possible successors; null for all that are not shutting down.</param>
     /// <param name="limit">The longest wait.</param>
-    /// <returns>False if none has confirmed them.</returns>
+    /// <returns>False if no successor acknowledged them.</returns>
     public async Task<bool> TryCloseWithHeirAsync(Func<NodeId, bool>? isHeir, TimeSpan limit)
     {
         CacheHandOver handOver = StartHandOver(isHeir);

@@ -5,10 +5,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Drives the <see cref="CacheMachine"/> of a running node with a lock, a timer and tasks. It decides nothing.
-/// Thread-safe.</summary>
-/// <remarks>This file has the callers and the ticks, <c>CacheReplica.Pulls.cs</c> the calls between instances, and
-/// <c>CacheReplica.Stop.cs</c> the stop.</remarks>
+/// <summary>Runs the distributed cache on one node. It supplies the lock, timer and tasks for
+/// <see cref="CacheMachine"/>, which makes all decisions. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer.")]
 internal sealed partial class CacheReplica : ICacheHost
 {
@@ -30,7 +28,8 @@ internal sealed partial class CacheReplica : ICacheHost
     private long _lateChanges;
     private bool _isClosed;
 
-    /// <summary>Starts to copy the entries of the other instances. If none answers, it takes the saved ones.</summary>
+    /// <summary>Starts to copy the entries of the other instances, or uses the saved entries if none
+    /// responds.</summary>
     public CacheReplica(NodeContext node, NodeGroupsCacheOptions options, CacheDiagnostics diagnostics, Stack<CacheEntry>? saved = null)
     {
         _node = node;
@@ -44,7 +43,8 @@ internal sealed partial class CacheReplica : ICacheHost
         _caller = new PullCaller(node, method, diagnostics);
         lock (_lock)
         {
-            // The handler comes before the first pull. So of two instances that start together, one finds the other.
+            // The handler is registered before the first pull, so that of two instances that start together, one finds
+            // the other.
             LibraryHandlers.Add(node.Dispatcher.Handlers, method, AnswerAsync, node.MembersAndTools);
             _ticks = new GuardedTimer(_clock, node.Loops, _ => Tick(), null, CacheLimits.Tick, CacheLimits.Tick);
             Tick();
@@ -95,7 +95,7 @@ internal sealed partial class CacheReplica : ICacheHost
     }
 
     /// <inheritdoc cref="CacheMachine.TryWrite"/>
-    /// <returns>A task that completes with the confirmation; null if nothing was written.</returns>
+    /// <returns>A task that completes when the write is acknowledged; null if nothing was written.</returns>
     public Task? TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket)
     {
         WriteCaller caller = new();
@@ -196,7 +196,7 @@ internal sealed partial class CacheReplica : ICacheHost
         }
     }
 
-    /// <returns>False if the time is over.</returns>
+    /// <returns>False on timeout.</returns>
     private async Task<bool> WaitUntilAsync(Func<bool> condition, TimeSpan limit, CancellationToken cancellationToken)
     {
         long since = _clock.GetTimestamp();

@@ -2,18 +2,21 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Decides which instance saves the entries, and which loads them. Instances start and stop in turn. Each has a file from
-/// before its first call until another with a file has confirmed its entries, so one whose file is the only one has all writes.</summary>
-/// <remarks>"A restart of all instances" in <c>docs/internals/distributed-cache.md</c> has the rules.</remarks>
+/// <summary>Keeps the distributed cache through a restart of all instances, by deciding which instance saves the
+/// entries and which loads them.</summary>
+/// <remarks>Only an instance with all writes may save. So instances start and shut down under a folder lock, and each
+/// keeps a file until another instance with a file has acknowledged its entries. The owner of the only file thus has
+/// all writes. <c>docs/internals/distributed-cache.md</c> has the rules.</remarks>
 internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntries entries, RestartDiagnostics diagnostics)
 {
     private readonly InstanceFiles _instances = new(node, files.Disk, files.Folder, diagnostics);
 
-    /// <summary>Completes when the start has done its steps in the folder, or has failed.</summary>
+    /// <summary>Completes when startup has finished its steps in the folder, or has failed.</summary>
     private readonly TaskCompletionSource _entered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile CacheReplica? _replica;
 
-    /// <summary>Why the start has not had its turn; null if it has. Such an instance neither loads nor saves.</summary>
+    /// <summary>Why startup under the folder lock failed; null if it did not. Such an instance neither loads nor
+    /// saves.</summary>
     private volatile string? _obstacle;
     private int _readEntries;
 
@@ -53,11 +56,13 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         return replica;
     }
 
-    /// <summary>Hands over before the application's handlers end, and so without the turn. Never throws.</summary>
+    /// <summary>Hands over before the application's handlers end, and so without the folder lock. Never
+    /// throws.</summary>
     public Task HandOverEarlyAsync(TimeSpan limit) => _replica?.HandOverAsync(limit, warns: _obstacle is not null) ?? Task.CompletedTask;
 
     /// <summary>Hands the entries to another instance, or saves them if this is the last, and closes the cache. Never throws.</summary>
-    /// <param name="limit">The longest wait for other instances. Saving goes beyond it, or one endless request would end all sessions.</param>
+    /// <param name="limit">The longest wait for other instances. Saving may exceed it, or one endless request would end
+    /// all sessions.</param>
     public async Task StopAsync(TimeSpan limit)
     {
         await _entered.Task.ConfigureAwait(false);
@@ -94,7 +99,8 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
             _replica = create(saved);
             if (saved is not null)
             {
-                // The next instance would count as a peer, and neither would have the entries.
+                // Keep the lock until the entries are loaded. Otherwise the next instance would count as a peer, and
+                // neither would load them.
                 await _replica.CatchUpAsync(TimeSpan.MaxValue, CancellationToken.None).ConfigureAwait(false);
             }
 
@@ -106,7 +112,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
             node.ThrowIfStopping();
             if (exception is TimeoutException && !_instances.HasOwn)
             {
-                // The file keeps the instance that has the turn from saving without this one's writes.
+                // The file keeps the lock's holder from saving without this instance's writes.
                 await _instances.CreateOwnAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
@@ -114,7 +120,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         }
     }
 
-    /// <summary>Replaces what ended instances have left by this one's file.</summary>
+    /// <summary>Creates this instance's file, and deletes the files that earlier instances left.</summary>
     /// <returns>The saved entries; null if there are none that are valid.</returns>
     private async Task<Stack<CacheEntry>?> EnterAsync()
     {
@@ -127,7 +133,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
             saved = Loss.WereSaved ? await TryReadAsync().ConfigureAwait(false) : null;
         }
 
-        // Up to here, a start that ends leaves the entries for the next.
+        // A startup that is aborted up to here leaves the entries for the next startup.
         node.ThrowIfStopping();
         await _instances.CreateOwnAsync().ConfigureAwait(false);
         bool wereSealed = await files.DiscardAsync().ConfigureAwait(false);
@@ -160,7 +166,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         string[] all = Array.FindAll(await _instances.ListAsync().ConfigureAwait(false), InstanceFiles.IsOfInstance);
         HashSet<string> others = [.. all.Where(path => path != _instances.Own)];
 
-        // An instance with a file keeps what it confirms until its own turn, even if it is stopping.
+        // An instance with a file keeps what it acknowledges until it gets the lock, even if it is shutting down.
         Func<NodeId, bool>? isHeir = others.Count > 0 ? instance => others.Contains(_instances.PathOf(instance)) : null;
         if (await replica.TryCloseWithHeirAsync(isHeir, limit - clock.GetElapsedTime(since)).ConfigureAwait(false))
         {

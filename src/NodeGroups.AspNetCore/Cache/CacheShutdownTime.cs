@@ -5,10 +5,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Knows how much of the host's time to stop the cache may take. Thread-safe.</summary>
+/// <summary>Computes how much of the host's shutdown timeout is left for handing over the distributed cache.
+/// Thread-safe.</summary>
 internal sealed class CacheShutdownTime(IServiceProvider services)
 {
-    /// <summary>The rest is for running handlers and the leave.</summary>
+    /// <summary>The cache's share. The rest is for running handlers and for leaving the cluster.</summary>
     private const double Share = 2.0 / 3;
 
     /// <summary>For a host without a limit.</summary>
@@ -19,7 +20,7 @@ internal sealed class CacheShutdownTime(IServiceProvider services)
     private long _stoppingSince;
     private volatile bool _isStopping;
 
-    /// <summary>Gets what is left of the cache's share, which may be less than nothing.</summary>
+    /// <summary>Gets what is left of the cache's share, which may be negative.</summary>
     public TimeSpan Left
     {
         get
@@ -30,7 +31,7 @@ internal sealed class CacheShutdownTime(IServiceProvider services)
         }
     }
 
-    /// <summary>Records that the host has begun to stop. The node is the last of its services.</summary>
+    /// <summary>Records that the host's shutdown has started. The node is the last service to stop.</summary>
     public void OnStopping()
     {
         _stoppingSince = _plan.Platform.Clock.GetTimestamp();

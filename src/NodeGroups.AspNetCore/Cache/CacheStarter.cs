@@ -10,7 +10,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Starts the node and copies the cache, before the host's other services or at the first use. Thread-safe.</summary>
+/// <summary>Starts the node and its distributed cache, before the host's other services or at first use.
+/// Thread-safe.</summary>
 internal sealed class CacheStarter : NodeLifecycleService
 {
     /// <summary>The longest wait for the store of the key ring at startup. It is shorter than
@@ -25,7 +26,7 @@ internal sealed class CacheStarter : NodeLifecycleService
     private readonly RestartDiagnostics _restartDiagnostics;
     private readonly SharedStart _shared;
 
-    /// <exception cref="InvalidOperationException">The container has no node.</exception>
+    /// <exception cref="InvalidOperationException">The service provider has no node.</exception>
     public CacheStarter(IServiceProvider services, NodeGroupsCacheOptions options)
         : base(services, "AddNodeGroupsDistributedCache()")
     {
@@ -45,14 +46,13 @@ internal sealed class CacheStarter : NodeLifecycleService
 
     public CacheDiagnostics Diagnostics => First._ownDiagnostics;
 
-    /// <summary>Gets the cache once it has its first copy. After a start that has failed before the copy began, this starts it
-    /// again.</summary>
+    /// <summary>Gets the cache once it has its first copy. A startup that failed before copying is retried.</summary>
     public Task<CacheReplica> Replica => _shared.Replica is { IsCompletedSuccessfully: true } started ? started : StartReplica();
 
     /// <summary>Gets the cache's state, without starting it.</summary>
     public CacheFigures Figures => _shared.Replica is { IsCompletedSuccessfully: true } started ? started.Result.Figures : default;
 
-    /// <summary>Gets the starter of the container that has started the cache.</summary>
+    /// <summary>Gets the starter of the service provider that started the cache.</summary>
     private CacheStarter First => _shared.Starter ?? this;
 
     private TimeSpan TimeToHandOver => (_shared.HostTime ?? _shutdownTime).Left;
@@ -143,8 +143,8 @@ internal sealed class CacheStarter : NodeLifecycleService
         return restart.StartAsync(saved => CreateReplica(node, saved));
     }
 
-    /// <summary>The wait must leave time for the rest of the startup, or a store that stays away would fail each
-    /// attempt.</summary>
+    /// <summary>Returns a timeout that leaves time for the rest of startup. Otherwise an unavailable key store would
+    /// fail every startup.</summary>
     private TimeSpan FindKeyRingTimeout()
     {
         TimeSpan startup = _services.GetService<StartPlan>()?.FindStartupTimeout?.Invoke()
@@ -161,6 +161,7 @@ internal sealed class CacheStarter : NodeLifecycleService
         return replica;
     }
 
+    /// <summary>Shuts down a distributed cache without <c>KeepOnDiskFor</c>, by handing its entries over.</summary>
     private sealed class InMemoryShutdown(CacheStarter starter, CacheReplica replica, TimeProvider time)
         : ICacheShutdown
     {
@@ -169,6 +170,8 @@ internal sealed class CacheStarter : NodeLifecycleService
         public Task CloseAsync(TimeSpan limit) => replica.CloseAsync(limit).WaitAsync(limit, time);
     }
 
+    /// <summary>Shuts down a distributed cache with <c>KeepOnDiskFor</c>, by handing its entries over or saving
+    /// them.</summary>
     private sealed class SavingShutdown(CacheStarter starter, CacheRestart restart) : ICacheShutdown
     {
         public Task HandOverAsync(TimeSpan? limit) => restart.HandOverEarlyAsync(limit ?? starter.TimeToHandOver);
@@ -176,7 +179,7 @@ internal sealed class CacheStarter : NodeLifecycleService
         public Task CloseAsync(TimeSpan limit) => restart.StopAsync(starter.TimeToHandOver);
     }
 
-    /// <summary>A node has one cache, for all containers that share it.</summary>
+    /// <summary>The state of a node's one cache, shared by all service providers that use the node.</summary>
     private sealed class SharedStart
     {
         public volatile Task<CacheReplica>? Replica;

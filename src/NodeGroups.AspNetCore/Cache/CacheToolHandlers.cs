@@ -3,7 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Serves an instance's part of <see cref="CacheToolMethods"/>.</summary>
+/// <summary>Handles the calls that report the size of this instance's distributed cache or remove its entries
+/// (<see cref="CacheToolMethods"/>).</summary>
 internal static class CacheToolHandlers
 {
     public static void Register(NodeContext node, NodeGroupsCacheOptions options, CacheReplica replica, CacheDiagnostics diagnostics)

@@ -26,7 +26,8 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
         return true;
     }
 
-    /// <summary>Never waits, because sessions call it in requests that do not use them.</summary>
+    /// <summary>Never waits, because the session middleware calls this even in requests that do not use the
+    /// session.</summary>
     public void Refresh(string key)
     {
         ValueTask<byte[]?> reading = ReadAsync(key, CancellationToken.None);

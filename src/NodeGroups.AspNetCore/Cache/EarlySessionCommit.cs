@@ -9,8 +9,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Commits a session before the response starts. The framework commits afterwards, so the browser's next
-/// request could overtake the write.</summary>
+/// <summary>Saves the ASP.NET Core session before the response starts. The framework saves it afterwards, so the
+/// browser's next request could reach another instance before the write.</summary>
 internal sealed partial class EarlySessionCommit : IStartupFilter
 {
     private readonly ILogger _logger;

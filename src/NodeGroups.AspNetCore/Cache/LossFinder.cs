@@ -1,9 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Tells from what a startup has found in the folder whether the former entries are lost, and why. It has no
-/// part in saving or loading.</summary>
-/// <remarks>The instance that deletes saved entries reports them. For any other loss, an instance that joins running
-/// ones reports nothing, and instances that start together do not count as running.</remarks>
+/// <summary>Determines at startup, from the files in the folder, whether the previous entries of the distributed cache
+/// were lost, and why. The result is only logged.</summary>
+/// <remarks>The instance that deletes saved entries reports their loss. Any other loss is reported only by instances
+/// that found no instance already running.</remarks>
 internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
 {
     private const string Crashed =
@@ -11,16 +11,16 @@ internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
         + "set the platform's grace period to 10 seconds more than the host's ShutdownTimeout. The setting is "
         + "stop_grace_period in Docker Compose, and terminationGracePeriodSeconds in Kubernetes.";
 
-    /// <summary>Gets or sets the files that the folder had at the start of the turn.</summary>
+    /// <summary>Gets or sets the files that the folder had when the lock was acquired.</summary>
     public IReadOnlyList<string> Found { get; set; } = [];
 
-    /// <summary>Gets or sets those of them that no instance held.</summary>
+    /// <summary>Gets or sets the found files that no instance held.</summary>
     public IReadOnlyList<string> Unlocked { get; set; } = [];
 
     /// <summary>Gets or sets why the saved entries could not be read.</summary>
     public Exception? ReadError { get; set; }
 
-    /// <summary>Gets or sets whether the folder had saved entries while this instance had the turn.</summary>
+    /// <summary>Gets or sets whether the folder had saved entries while this instance held the lock.</summary>
     public bool WereSaved { get; set; }
 
     /// <summary>Gets or sets whether this instance has deleted saved entries.</summary>
@@ -31,7 +31,7 @@ internal sealed class LossFinder(SavedFiles files, InstanceFiles instances)
         + $"{files.Folder} do not work across machines, as on an SMB share.";
 
     /// <param name="replica">The cache, which has its first copy, but not from the disk.</param>
-    /// <param name="obstacle">Why the startup has not had its turn; null if it has.</param>
+    /// <param name="obstacle">Why startup under the folder lock failed; null if it did not.</param>
     /// <returns>The reason; null if nothing is lost, or if another instance reports it.</returns>
     public async Task<string?> FindReasonAsync(CacheReplica replica, string? obstacle)
     {

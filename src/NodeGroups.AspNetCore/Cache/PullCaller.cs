@@ -3,7 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Sends pulls as calls, with a time-out that this process can meet. Thread-safe.</summary>
+/// <summary>Sends the distributed cache's requests for changes (pulls) to peers, and extends their timeout while this
+/// process lags. Thread-safe.</summary>
 internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method, CacheDiagnostics diagnostics)
 {
     private readonly Promptness _promptness = node.Runtime.Platform.Promptness;
@@ -14,7 +15,7 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
 
     public async ValueTask<PullOutcome> CallAsync(OpenPull pull)
     {
-        // A time-out that a late instance cannot meet would make a cut of its delay.
+        // With the usual timeout, a lagging instance would mistake its own delay for a partition.
         TimeSpan allowance = _promptness.Pace.Allowance;
         if (allowance <= CacheLimits.Lease)
         {
@@ -40,7 +41,7 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
         }
     }
 
-    /// <summary>Gives the open pulls their usual time-out back once this instance is prompt. A lost one must be repeated
+    /// <summary>Cancels overdue extended pulls once this process is responsive again. A lost pull must be repeated
     /// before its peer counts as silent.</summary>
     public void OnTick(TimeSpan now)
     {
@@ -78,13 +79,14 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
             diagnostics.OnUnreadable(peer.Address);
         }
 
-        // No pull was open when such a peer closed its cache.
+        // A peer that left while no pull was open could not report that it was stopping.
         return reply.Result == CallResult.Unreachable && node.History.HasLeft(peer.Id)
             ? new PullOutcome(Page: null, CallResult.Stopping)
             : new PullOutcome(page, reply.Result, node.HasFoundPortClosed(peer.Address, reply.Result) || IsReplaced(peer, reply.Result));
     }
 
-    /// <summary>After a quick restart, the port of the former process is not closed, but has its successor.</summary>
+    /// <summary>Returns whether a new process has the peer's address. After a quick restart, the port is not found
+    /// closed.</summary>
     private bool IsReplaced(Peer peer, CallResult result)
     {
         GroupView view = node.Groups.Running.View;

@@ -1,6 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Wakes all who wait for an event. Its owner's lock guards it, and they continue outside of that.</summary>
+/// <summary>An asynchronous event that wakes all current waiters. The owner's lock guards it, and waiters continue
+/// outside that lock.</summary>
 internal sealed class Signal
 {
     private TaskCompletionSource? _next;

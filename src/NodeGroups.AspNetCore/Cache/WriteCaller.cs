@@ -1,6 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The task of a write that waits for the other instances.</summary>
+/// <summary>Completes the task of a write to the distributed cache when the other instances have acknowledged it, or
+/// fails that task.</summary>
 internal sealed class WriteCaller() : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IWriteCaller
 {
     public static Exception CreateException(WriteResult result) => result switch

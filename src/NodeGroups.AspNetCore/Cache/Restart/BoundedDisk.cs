@@ -4,7 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Gives each wait for the shared disk or the key ring a limit and a log line. Both can block for ever. Thread-safe.</summary>
+/// <summary>Puts a timeout on the distributed cache's access to the shared disk and the Data Protection key ring, which
+/// can block forever, and logs long waits. Thread-safe.</summary>
 internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnostics)
 {
     /// <summary>The time after which a wait is logged.</summary>
@@ -17,13 +18,14 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
 
     private readonly ISharedDisk _disk = platform.SharedDisk;
 
-    /// <summary>The last use of the disk that has timed out. While it blocks, others would only take more threads and time.</summary>
+    /// <summary>The last disk operation that timed out. While it blocks, further operations would only waste threads
+    /// and time.</summary>
     private volatile Task _abandoned = Task.CompletedTask;
 
-    /// <summary>Returns whether an exception comes from the disk or a limit, and not from a defect.</summary>
+    /// <summary>Returns whether an exception comes from the disk or a timeout, and not from a bug.</summary>
     public static bool IsProblem(Exception exception) => exception is TimeoutException || SeedFolder.IsProblem(exception);
 
-    /// <exception cref="TimeoutException">The disk does not answer.</exception>
+    /// <exception cref="TimeoutException">The disk does not respond.</exception>
     public async Task<T> UseAsync<T>(string path, Func<ISharedDisk, T> use)
     {
         if (!_abandoned.IsCompleted)
@@ -50,14 +52,14 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
         return true;
     });
 
-    /// <exception cref="TimeoutException">The key ring does not answer.</exception>
+    /// <exception cref="TimeoutException">The key ring does not respond.</exception>
     public Task<byte[]> UseKeyRingAsync(Func<byte[]> use) => WaitAsync(_disk.RunAsync(use), KeyRing);
 
     /// <summary>Uses the key ring, and retries while its store fails, as a database does after a reboot.</summary>
     /// <param name="use">Uses the key ring.</param>
     /// <param name="timeout">The longest wait.</param>
     /// <param name="beforeWait">Can end the wait by an exception.</param>
-    /// <exception cref="TimeoutException">The store keeps failing, or does not answer.</exception>
+    /// <exception cref="TimeoutException">The store keeps failing, or does not respond.</exception>
     public async Task<byte[]> AwaitKeyRingAsync(Func<byte[]> use, TimeSpan timeout, Action beforeWait)
     {
         long since = platform.Clock.GetTimestamp();
@@ -98,19 +100,20 @@ internal sealed class BoundedDisk(Platform platform, RestartDiagnostics diagnost
             $"Timed out after waiting {timeout.TotalSeconds} s for {KeyRing}. {cause}", storeError);
     }
 
-    /// <summary>Ends a lock without waiting for the disk.</summary>
+    /// <summary>Releases a file lock without waiting for the disk.</summary>
     public void Release(IDisposable held) => _ = ObserveAsync(_disk.RunAsync(() =>
     {
         held.Dispose();
         return true;
     }));
 
-    /// <summary>Data Protection wraps the errors of its store. A wrong key or a damaged block has no cause of another
-    /// type.</summary>
+    /// <summary>Finds the store's error, which Data Protection wraps. A wrong key or a damaged block yields only
+    /// cryptographic exceptions.</summary>
     private static Exception? FindStoreError(Exception? exception) =>
         exception is CryptographicException ? FindStoreError(exception.InnerException) : exception;
 
-    /// <summary>A lock that comes after its caller has left would hold up all other instances.</summary>
+    /// <summary>Disposes the result of an abandoned operation. A lock that is acquired too late would block all other
+    /// instances.</summary>
     private static async Task ObserveAsync<T>(Task<T> abandoned)
     {
         await ((Task)abandoned).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

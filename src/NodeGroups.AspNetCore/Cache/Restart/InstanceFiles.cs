@@ -2,8 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The locks of the instances that keep entries on a disk: one that they take in turn, and a file of each, which it holds
-/// for as long as it runs.</summary>
+/// <summary>The lock files of the instances that save the distributed cache to disk: a folder lock that serializes
+/// startups and shutdowns, and one file that each instance holds while it runs.</summary>
 internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string folder, RestartDiagnostics diagnostics)
 {
     private const string Ending = ".instance";
@@ -21,10 +21,10 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
 
     public string PathOf(NodeId instance) => Path.Combine(folder, $"{instance.High:x16}{instance.Low:x16}{Ending}");
 
-    /// <summary>Waits until no other instance starts or stops.</summary>
+    /// <summary>Acquires the folder lock.</summary>
     /// <param name="limit">The longest wait.</param>
     /// <param name="beforeAttempt">Can end the wait by an exception.</param>
-    /// <exception cref="TimeoutException">Another instance keeps the turn, or the disk does not answer.</exception>
+    /// <exception cref="TimeoutException">Another instance keeps the lock, or the disk does not respond.</exception>
     public async Task<IDisposable> TakeTurnAsync(TimeSpan limit, Action? beforeAttempt = null)
     {
         long since = _clock.GetTimestamp();
@@ -51,7 +51,7 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
         throw new TimeoutException($"Another instance has kept {_turn} locked for {(int)limit.TotalSeconds} s, and may be frozen.");
     }
 
-    /// <summary>Probes the lock of the turn, which the caller has.</summary>
+    /// <summary>Checks that file locks work, by taking the folder lock again while the caller holds it.</summary>
     /// <exception cref="IOException">The folder ignores locks.</exception>
     public Task CheckLocksAsync() => disk.ChangeAsync(_turn, files =>
     {
@@ -82,7 +82,7 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
         files.Delete(Own);
     });
 
-    /// <summary>Deletes those of some files that no instance holds. The caller has the turn.</summary>
+    /// <summary>Deletes the given files unless they are locked. The caller holds the folder lock.</summary>
     /// <returns>The deleted files.</returns>
     public Task<List<string>> DeleteUnlockedAsync(IEnumerable<string> paths) => disk.UseAsync(folder, files =>
     {
@@ -100,6 +100,7 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
         return deleted;
     });
 
+    /// <summary>The acquired lock of the cache's folder. Disposing releases it.</summary>
     private sealed class Turn(BoundedDisk disk, IDisposable held) : IDisposable
     {
         public void Dispose() => disk.Release(held);

@@ -2,7 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The log events of the entries on a disk. None has a key or a value. Thread-safe.</summary>
+/// <summary>The log events about saving and loading the distributed cache. None contains a cache key or value.
+/// Thread-safe.</summary>
 internal sealed partial class RestartDiagnostics(ILogger logger)
 {
     /// <summary>Logs why the entries were neither handed over nor saved, if that is so.</summary>

@@ -1,18 +1,18 @@
 namespace NodeGroups.Caching;
 
-/// <summary>What has become of the entries of an instance with <c>KeepOnDiskFor</c> in its shutdown.</summary>
+/// <summary>What happened to the cache entries when an instance with <c>KeepOnDiskFor</c> shut down.</summary>
 internal enum SaveOutcome
 {
-    /// <summary>Another instance has confirmed all entries.</summary>
+    /// <summary>Another instance has acknowledged all entries.</summary>
     HandedOver,
 
     /// <summary>This instance was the last, and has saved them.</summary>
     Saved,
 
-    /// <summary>Another instance has a file in the folder, but has not confirmed them.</summary>
+    /// <summary>Another instance has a file in the folder, but has not acknowledged the entries.</summary>
     PeerIsSilent,
 
-    /// <summary>The file of this instance is gone, so those of others may be, too.</summary>
+    /// <summary>This instance's file is gone, so the files of other instances may be gone too.</summary>
     FolderWasEmptied,
 
     /// <summary>This instance has started without the folder's lock, so it must not save.</summary>

@@ -4,9 +4,11 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The files in which the last instance leaves its entries. They are valid only with their <em>seal</em>, an empty file
-/// from before the cache closed. Every start deletes both, so one that comes during a save makes that invalid, too.</summary>
-/// <remarks>Both look like the seed files of nodes that ended long ago, so that releases up to 0.1.2338 delete them as well.</remarks>
+/// <summary>Manages the files in which the last instance saves the distributed cache: the entries, and an empty
+/// <em>seal</em> file without which they are invalid.</summary>
+/// <remarks>Saved entries are stale once another instance has run. The seal is written before the cache closes, and
+/// every startup deletes both files, so even a startup during the save invalidates it. Both look like old seed files,
+/// so that versions up to 0.1.2338 delete them too.</remarks>
 internal sealed class SavedFiles
 {
     private static readonly DateTimeOffset s_longAgo = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
@@ -32,7 +34,7 @@ internal sealed class SavedFiles
 
     public BoundedDisk Disk { get; }
 
-    /// <summary>Gets the folder of the cache's other files, which only instances with the option use.</summary>
+    /// <summary>Gets the folder of the other files, which only instances with <c>KeepOnDiskFor</c> use.</summary>
     public string Folder { get; }
 
     /// <summary>Gets the path of the saved entries.</summary>
@@ -41,13 +43,15 @@ internal sealed class SavedFiles
     /// <summary>Gets the path at which a file is written before it gets its name.</summary>
     public string Unfinished => Path.Combine(Folder, "unfinished");
 
-    /// <summary>Gets the path of an empty file that tells the next start that entries were saved, even if they are gone.</summary>
+    /// <summary>Gets the path of an empty file that tells the next startup that entries were saved, even if they are
+    /// gone.</summary>
     public string Receipt => Path.Combine(Folder, "saved");
 
     /// <summary>Returns whether there are entries with a seal.</summary>
     public async Task<bool> AreSealedAsync() => (await ListAsync().ConfigureAwait(false)).Length == 2;
 
-    /// <summary>Is due before the cache closes, so that each instance which finds it closed also finds the seal.</summary>
+    /// <summary>Writes the seal. Call this before the cache closes, so that an instance that finds it closed also finds
+    /// the seal.</summary>
     public Task SealAsync() => Disk.ChangeAsync(_seal, disk =>
     {
         disk.Write(Receipt, [], offset: 0);
