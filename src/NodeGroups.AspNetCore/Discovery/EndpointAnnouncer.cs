@@ -11,10 +11,12 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Offers the application's services for as long as its web server accepts requests.</summary>
+/// <summary>Publishes the application's service URLs as node tags, for service discovery, while its web server accepts
+/// requests.</summary>
 internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<OfferedEndpoint> offers) : IHostedLifecycleService
 {
-    /// <summary>The most of the host's time to stop that the withdrawal takes. The rest is for requests and the node's hand-over.</summary>
+    /// <summary>The largest share of the host's shutdown timeout for withdrawing the URLs. The rest is for requests and
+    /// the node's hand-over.</summary>
     private const double Share = 1.0 / 3;
 
     /// <summary>A node announces its tags at most once a second, and the callers then need a moment.</summary>
@@ -24,7 +26,8 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
     private readonly List<string> _tags = [];
     private readonly Lock _lock = new();
 
-    /// <summary>Completes when the host waits no longer, which also releases the callback of <c>ApplicationStopping</c>.</summary>
+    /// <summary>Completes when the host stops waiting, which also releases the <c>ApplicationStopping</c>
+    /// callback.</summary>
     private readonly TaskCompletionSource _hostContinues = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task? _withdrawal;
     private TimeSpan _withdrawalTime;
@@ -55,7 +58,8 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
         return Task.CompletedTask;
     }
 
-    /// <summary>The web server closes its port before the node leaves, so callers have to learn of the stop earlier.</summary>
+    /// <summary>Withdraws the URLs. The web server closes its port before the node leaves, so callers must be notified
+    /// earlier.</summary>
     public async Task StoppingAsync(CancellationToken cancellationToken)
     {
         await WithdrawOnceAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -68,7 +72,7 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
 
     private void Announce()
     {
-        // The host has abandoned its start if there is no node.
+        // Without a node, the host has abandoned its startup.
         if (_starter.Shared.Current is not { Context.IsStopping: false } node)
         {
             return;
@@ -98,8 +102,10 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
         return timeout < TimeSpan.Zero ? s_timeToSpread : TimeSpan.Min(timeout * Share, s_timeToSpread);
     }
 
-    /// <summary>SignalR closes its connections once, in a callback of <c>ApplicationStopping</c>. If the port stayed open after that,
-    /// the clients would return, and the web server would wait for them. The callback that is registered last runs first.</summary>
+    /// <summary>Makes the withdrawal run before SignalR's <c>ApplicationStopping</c> callback, by registering it
+    /// later.</summary>
+    /// <remarks>SignalR closes its connections only once. If the port stayed open afterwards, clients would reconnect,
+    /// and the web server would wait for them.</remarks>
     private void WithdrawFirstAtStop(Platform platform)
     {
         if (platform is not ProcessPlatform)

@@ -2,13 +2,14 @@ using System.Net;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>The tag in which a member offers the URLs of a service. Both packages of service discovery compile this file.</summary>
+/// <summary>The names and format of the node tags in which a member offers a service's URLs. Both service discovery
+/// packages compile this file.</summary>
 internal static class EndpointTag
 {
     public const string Prefix = "nodegroups.endpoint.";
     public const char Separator = ' ';
 
-    /// <summary>The tag of a member with a failing health check, or one whose first answer is due.</summary>
+    /// <summary>The tag of a member with a health check that is failing, or has no first result yet.</summary>
     public const string Unhealthy = "nodegroups.unhealthy";
 
     private const int LongestName = 63;

@@ -7,9 +7,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Runs the application's health checks, and tags the node while the last answer of any is unhealthy, or its first is
-/// due. Thread-safe.</summary>
-/// <remarks>An <see cref="IHealthCheckPublisher"/> could get a shorter period only by changing that of the application's publishers.</remarks>
+/// <summary>Runs the application's health checks for service discovery, and tags the node as unhealthy while any check
+/// is unhealthy or its first result is pending. Thread-safe.</summary>
+/// <remarks>This is not an <see cref="IHealthCheckPublisher"/>, because shortening its period would affect the
+/// application's publishers too.</remarks>
 internal sealed partial class HealthAnnouncer(
     Node node, HealthCheckService checks, HealthCheckRegistration[] registrations, HealthCheckPublisherOptions options, ILogger logger)
 {
@@ -50,7 +51,7 @@ internal sealed partial class HealthAnnouncer(
         }
     }
 
-    /// <summary>Gives each check a loop of its own, so that one which hangs does not hide the answers of the others.</summary>
+    /// <summary>Runs each check in its own loop, so that a hanging check does not hide the other results.</summary>
     public void Start(CancellationToken stopping)
     {
         node.Context.Loops.Start("awaiting the first health checks", AbandonFirstAnswersAsync, node.Runtime.Stopped);
@@ -84,7 +85,8 @@ internal sealed partial class HealthAnnouncer(
 
     private TimeSpan FindDelay(HealthCheckRegistration check) => check.Delay ?? (options.Delay == s_unset.Delay ? TimeSpan.Zero : options.Delay);
 
-    /// <summary>A check that hangs must not keep a new instance out for good.</summary>
+    /// <summary>Stops waiting for first results, so that a hanging check cannot exclude a new instance
+    /// forever.</summary>
     private async Task AbandonFirstAnswersAsync()
     {
         await Task.Delay(s_period, Clock, node.Runtime.Stopped).ConfigureAwait(false);
@@ -97,7 +99,7 @@ internal sealed partial class HealthAnnouncer(
 
     private async Task FollowAsync(HealthCheckRegistration check, CancellationToken stopping)
     {
-        // A host can be disposed without a stop.
+        // A host can be disposed without a shutdown.
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(stopping, node.Runtime.Stopped);
         TimeSpan period = check.Period ?? (options.Period == s_unset.Period ? s_period : options.Period);
         RateLimitedLog exceptions =
@@ -119,7 +121,7 @@ internal sealed partial class HealthAnnouncer(
         using CancellationTokenSource run = CancellationTokenSource.CreateLinkedTokenSource(end, timeout.Token);
         HealthCheckResult result = await RunAsync(check, run.Token).ConfigureAwait(false);
 
-        // Many checks report their cancellation as a failure, but it is no answer.
+        // Many checks report their cancellation as a failure, which must not count as a result.
         if (!run.IsCancellationRequested)
         {
             Record(check.Name, result, exceptions);

@@ -4,12 +4,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>One call of <c>AddNodeGroupsServiceEndpoint</c>.</summary>
-/// <param name="Name">The service.</param>
-/// <param name="Url">Its address; null for those of the web server.</param>
+/// <summary>A service that the application offers to other members through
+/// <c>AddNodeGroupsServiceEndpoint</c>.</summary>
+/// <param name="Name">The service's name.</param>
+/// <param name="Url">The service's address; null to use the web server's addresses.</param>
 internal sealed record OfferedEndpoint(string Name, string? Url)
 {
-    /// <summary>Gets whether its URL leaves the host to the instance.</summary>
+    /// <summary>Gets whether the URL's host is a wildcard, such as <c>*</c>.</summary>
     public bool HasWildcard => Url is not null && IsWildcard(BindingAddress.Parse(Url).Host);
 
     public static bool IsValid(string url)
@@ -19,10 +20,10 @@ internal sealed record OfferedEndpoint(string Name, string? Url)
             && uri is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "", Port: > 0 };
     }
 
-    /// <summary>Returns its addresses as other members reach them.</summary>
+    /// <summary>Returns the URLs at which other members can reach the service.</summary>
     /// <param name="listening">The addresses of the web server.</param>
     /// <param name="nodeHost">The host that the node advertises.</param>
-    /// <exception cref="InvalidOperationException">There is none.</exception>
+    /// <exception cref="InvalidOperationException">No address is reachable.</exception>
     public string[] FindUrls(IReadOnlyCollection<string> listening, string nodeHost)
     {
         string[] candidates = Url is null ? [.. listening] : [Url];

@@ -5,7 +5,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Divides the addresses of a running web server among the names that the application offers.</summary>
+/// <summary>Assigns the web server's listening addresses to the services that the application offers for service
+/// discovery.</summary>
 internal sealed partial class ServerAddresses(IServer? server, Node node, IEnumerable<OfferedEndpoint> offers, ILogger logger)
 {
     private const string TestServer = "Microsoft.AspNetCore.TestHost.TestServer";
@@ -17,8 +18,8 @@ internal sealed partial class ServerAddresses(IServer? server, Node node, IEnume
     /// <summary>Outside a test cluster, an offer with neither a URL nor a web server is a mistake.</summary>
     private bool MayLackAddresses => server is not null || node.Runtime.Platform is not ProcessPlatform;
 
-    /// <summary>Returns the URLs of an offer, and logs what is doubtful about them.</summary>
-    /// <exception cref="InvalidOperationException">Other members could reach none.</exception>
+    /// <summary>Returns the URLs of an offered service, and logs likely mistakes.</summary>
+    /// <exception cref="InvalidOperationException">Other members could not reach any URL.</exception>
     public string[] Assign(OfferedEndpoint offer)
     {
         if (offer.Url is null)

@@ -6,11 +6,12 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Fixes SignalR's position among the callbacks of <c>ApplicationStopping</c>.</summary>
+/// <summary>Makes SignalR register its <c>ApplicationStopping</c> callback early, so that service discovery can
+/// register a callback that runs before it.</summary>
 internal static class SignalRLifetime
 {
-    /// <summary>Makes SignalR register its callback now, if the application has SignalR. It does so when its first route is mapped,
-    /// which a source of endpoints can postpone until the first request.</summary>
+    /// <summary>Maps an unused route if the application has SignalR. SignalR registers its callback with its first
+    /// route, which an endpoint source can postpone until the first request.</summary>
     public static void EnsureRegistered(IServiceProvider services)
     {
         if (services.GetServices<IConfigureOptions<ConnectionOptions>>().OfType<ConnectionOptionsSetup>().Any())
