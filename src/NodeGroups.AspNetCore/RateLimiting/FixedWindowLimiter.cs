@@ -2,12 +2,12 @@ using System.Threading.RateLimiting;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>The limiter of one key. Its count is in the <see cref="PermitCounter"/>. Thread-safe.</summary>
-/// <remarks>
-/// A partition drops idle limiters, and .NET 10 drops a whole chain when one of its limiters is idle. So this one is idle only after
-/// its window, as the framework's is. Outside a chain it may go earlier, which bounds the memory for invented keys. It recognises
-/// that by <see cref="TryReplenish"/>, which a partition calls for its own limiters, and a chain of .NET 10 does not forward.
-/// </remarks>
+/// <summary>The cluster-wide fixed-window rate limiter of one key. Its count is in the <see cref="PermitCounter"/>.
+/// Thread-safe.</summary>
+/// <remarks>A partitioned limiter drops idle limiters, and .NET 10 drops a whole chain when one of its limiters is
+/// idle. So this limiter is idle only after its window, like the framework's. Outside a chain, it may be dropped
+/// earlier, which bounds the memory for made-up keys. It detects that case by <see cref="TryReplenish"/>, which a .NET
+/// 10 chain does not forward.</remarks>
 internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key, int limit) : ReplenishingRateLimiter
 {
     /// <summary>The partitions' timer runs in real time.</summary>
@@ -20,7 +20,8 @@ internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key
     private volatile bool _isOutsideChain;
     private volatile bool _sharesCounter;
 
-    /// <summary>Gets whether this stands in for a limiter of the framework, whose factory of options runs once while a key is in use.</summary>
+    /// <summary>Gets whether this replaces a framework limiter, whose options factory runs only once while a key is in
+    /// use.</summary>
     public bool ReplacesFrameworkLimiter { get; init; }
 
     public override bool IsAutoReplenishing => false;

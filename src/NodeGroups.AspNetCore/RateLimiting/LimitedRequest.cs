@@ -3,7 +3,8 @@ using Microsoft.AspNetCore.RateLimiting;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>A request on its way through the middleware's limiters, which the framework tells neither their policy nor their request.</summary>
+/// <summary>The ambient state of an HTTP request during rate limiting. The framework tells a limiter neither its policy
+/// nor its request, so our limiters use this class.</summary>
 internal sealed class LimitedRequest(Endpoint? endpoint)
 {
     private static readonly AsyncLocal<LimitedRequest?> s_current = new();
@@ -27,7 +28,8 @@ internal sealed class LimitedRequest(Endpoint? endpoint)
     /// <summary>Gets the balance of the limit that has the fewest permits left.</summary>
     public PermitBalance? Balance { get; private set; }
 
-    /// <summary>Returns false for a key's second charge. The limiters of a global chain have no names, so equal ones share a count.</summary>
+    /// <summary>Returns false if the request was already charged to a key. Limiters in a global chain have no names, so
+    /// identical limiters share a count.</summary>
     public bool TryCharge(PermitKey key)
     {
         _charged ??= [];

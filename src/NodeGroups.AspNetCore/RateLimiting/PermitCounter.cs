@@ -6,20 +6,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>Counts permits together with the other instances. Thread-safe.</summary>
-/// <remarks>
-/// <list type="number">
-/// <item>The owner of a key counts its permits. The others ask it, and remember its answer.</item>
-/// <item>If the owner is suspected or does not answer in time, an instance decides from the last count that it knows.</item>
-/// <item>When the members change, and at a stop, each instance sends its counts to their owners. A new one waits for
-/// those before it decides, and a former owner forwards what it is still asked.</item>
-/// </list>
-/// </remarks>
+/// <summary>Counts the permits of rate limits across all instances. Thread-safe.</summary>
+/// <remarks>Each key has one owner that counts its permits. Other instances call the owner, and remember its reply. If
+/// the owner is suspect or times out, they decide from the last known count. On a membership change and at shutdown,
+/// each instance sends its counts to their owners. A new instance waits for these counts before it decides, and a
+/// former owner forwards requests.</remarks>
 internal sealed partial class PermitCounter
 {
     private static readonly CallOptions s_options = new() { Timeout = PermitMethods.TakeTimeout };
 
-    /// <summary>A frozen owner must not use up the host's time to stop.</summary>
+    /// <summary>A frozen owner must not use up the host's shutdown timeout.</summary>
     private static readonly CallOptions s_handOverOptions = new() { Timeout = TimeSpan.FromSeconds(2) };
 
     private readonly NodeContext _node;
@@ -115,7 +111,7 @@ internal sealed partial class PermitCounter
             }
             else if (left > TimeSpan.Zero && FindOtherOwner(key)?.Id != owner.Id)
             {
-                // The owner has left while the request was on its way, so its successor has the count.
+                // The owner left while the request was in flight, so its successor has the count.
                 return await AskOwnerAsync(key, permits, limit, isForwarded, new CallOptions { Timeout = left }, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -138,8 +134,9 @@ internal sealed partial class PermitCounter
             .ConfigureAwait(false);
     }
 
-    /// <summary>Returns whether a forwarded request may follow a key that has moved again. It cannot circle while each
-    /// receiver has a greater weight than its sender. Only an instance that leaves forwards to a smaller one.</summary>
+    /// <summary>Returns whether a forwarded request may follow a key that has moved again. It cannot loop while each
+    /// receiver has a higher rendezvous weight than its sender. Only a leaving instance forwards to a lower
+    /// weight.</summary>
     private bool MayForwardAgain(PermitKey key, NodeId sender)
     {
         GroupView view = _group!.View;
@@ -147,7 +144,8 @@ internal sealed partial class PermitCounter
             && OwnerHash.FindOwner(key.High, [former, self])?.Id == _node.Id;
     }
 
-    /// <summary>Waits until the other instances and this one see each other in the group, and they have sent its counts.</summary>
+    /// <summary>Waits until this instance and the others see each other in the group, and they have sent the counts
+    /// that it owns.</summary>
     /// <remarks>It calls all members of the cluster, because the group's view lacks those that have joined at the same time.</remarks>
     private async Task FetchAsync(IGroup group)
     {
@@ -173,14 +171,15 @@ internal sealed partial class PermitCounter
         return default;
     }
 
-    /// <returns>A byte if this instance is leaving, so that it may not hand these counts over any more.</returns>
+    /// <returns>One byte if this instance is leaving too, and so may not hand these counts over; otherwise
+    /// empty.</returns>
     private ReadOnlyMemory<byte> Merge(PermitCount[] counts)
     {
         Array.ForEach(counts, _table.Merge);
         return _isLeaving ? new byte[1] : default;
     }
 
-    /// <summary>Hands all counts over, and again whenever a receiver leaves, too.</summary>
+    /// <summary>Hands all counts over, and repeats that whenever a receiver turns out to be leaving too.</summary>
     private async Task LeaveAsync()
     {
         _isLeaving = true;
@@ -228,11 +227,12 @@ internal sealed partial class PermitCounter
         }
         catch (CallFailedException)
         {
-            // The next request for a key carries its count, and so does the next change of the members.
+            // The count is sent again with the key's next request, and at the next membership change.
         }
     }
 
-    /// <summary>Sends counts of a certain age. Their way extends their windows, so after a slow call it corrects their ends.</summary>
+    /// <summary>Sends counts to their owner. Time in transit extends their windows, so after a slow call, they are sent
+    /// again with corrected ends.</summary>
     private async Task<ReadOnlyMemory<byte>> MergeAtAsync(Member owner, PermitCount[] counts, TimeSpan age)
     {
         long start = _node.Options.TimeProvider.GetTimestamp();

@@ -5,7 +5,8 @@ using Microsoft.Net.Http.Headers;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>The decision about a request. Immutable.</summary>
+/// <summary>The result of a cluster-wide rate limit for one request, with the remaining permits as metadata.
+/// Immutable.</summary>
 internal sealed class PermitLease(bool isAcquired, PermitBalance? balance) : RateLimitLease
 {
     private static readonly string[] s_names = [MetadataName.RetryAfter.Name, PermitBalance.MetadataName.Name];
@@ -35,8 +36,8 @@ internal sealed class PermitLease(bool isAcquired, PermitBalance? balance) : Rat
         return metadata is not null;
     }
 
-    /// <summary>Adds the header at the last moment, unless the application has. It rounds up, so that a client which obeys it is
-    /// not refused again.</summary>
+    /// <summary>Adds <c>Retry-After</c> when the response starts, unless the application has set it. It rounds up, so
+    /// that a client that obeys it is not rejected again.</summary>
     public void AddRetryAfter(HttpResponse response)
     {
         if (RetryAfter is { } time)

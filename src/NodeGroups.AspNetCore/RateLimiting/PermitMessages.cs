@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>Whose permits are counted. Clients choose keys, so a hash gives them a fixed size, and keeps addresses and API keys on
-/// their instance.</summary>
+/// <summary>Identifies a rate limit counter by its window and the hash of its key. Hashing bounds the size of
+/// client-chosen keys, and keeps IP addresses and API keys off the network.</summary>
 internal readonly record struct PermitKey(ulong High, ulong Low, TimeSpan Window)
 {
     public static readonly TimeSpan LongestWindow = TimeSpan.FromDays(365);
@@ -21,15 +21,16 @@ internal readonly record struct PermitKey(ulong High, ulong Low, TimeSpan Window
     public override int GetHashCode() => HashCode.Combine(High, Low, Window);
 }
 
-/// <summary>The permits of a key's present window. It has a duration and no date, so clocks may differ.</summary>
+/// <summary>The permits used in the current window of a rate limit key. The end is relative, so the instances' clocks
+/// may differ.</summary>
 internal readonly record struct PermitCount(PermitKey Key, int Used, TimeSpan TimeLeft);
 
-/// <summary>Requests permits from the owner of a key.</summary>
+/// <summary>A request for rate limit permits, sent to the instance that owns the key.</summary>
 /// <param name="Known">The count that the sender knows, which a new owner may not have yet.</param>
-/// <param name="Permits">The permits; 0 only asks whether one is left.</param>
+/// <param name="Permits">The permits; 0 only checks whether any is left.</param>
 /// <param name="Limit">The permits of a window.</param>
-/// <param name="IsForwarded">Whether it comes from a former owner. Its receiver forwards it again only if it cannot
-/// circle.</param>
+/// <param name="IsForwarded">Whether a former owner forwarded the request.</param>
 internal sealed record PermitRequest(PermitCount Known, int Permits, int Limit, bool IsForwarded = false);
 
+/// <summary>The decision on a request for rate limit permits, with the resulting count.</summary>
 internal sealed record PermitAnswer(bool IsGranted, PermitCount Count);

@@ -3,10 +3,10 @@ using NodeGroups.Values;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>The group and the methods of rate limits, with their formats.</summary>
+/// <summary>The group, RPC methods and binary formats with which instances share rate limits.</summary>
 internal static class PermitMethods
 {
-    /// <summary>These take up to 40 KiB, so that no request waits long behind them.</summary>
+    /// <summary>A full call has up to 40 KiB, so that no request waits long behind it.</summary>
     public const int CountsPerCall = 1024;
 
     private const int CountBytes = 40;
@@ -21,7 +21,8 @@ internal static class PermitMethods
     public static RpcMethod<PermitCount[], ReadOnlyMemory<byte>> Merge { get; } =
         new("nodegroups.rate-limits.merge", new CountsFormat(), BytesFormat.Instance);
 
-    /// <summary>Gets the method by which a new member requests the counts that it owns. The answer follows their merges.</summary>
+    /// <summary>Gets the method by which a new member requests the counts that it owns. They arrive by
+    /// <see cref="Merge"/> before the reply.</summary>
     public static RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> Fetch { get; } = RpcMethod.CreateBytes("nodegroups.rate-limits.fetch");
 
     private static void WriteCount(ref WireWriter writer, PermitCount count)

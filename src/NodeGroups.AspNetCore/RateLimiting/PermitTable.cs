@@ -3,12 +3,13 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>The counts that an instance knows: those of its own keys, and the last answers for the others. Thread-safe.</summary>
+/// <summary>Stores the rate limit counts of one instance: those of the keys that it owns, and the last known counts of
+/// other keys. Thread-safe.</summary>
 /// <param name="clock">The clock.</param>
 /// <param name="onFull">Is called when a key has to share a counter, at most once a minute.</param>
 internal sealed class PermitTable(TimeProvider clock, Action onFull)
 {
-    /// <summary>They take about 12 MiB.</summary>
+    /// <summary>The most keys with their own counter. They take about 12 MiB.</summary>
     public const int KeyLimit = 100_000;
 
     /// <summary>The counters that further keys share by their hash, for each length of a window that the application uses.</summary>
@@ -25,7 +26,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
 
     private TimeSpan Now => clock.GetElapsedTime(_started);
 
-    /// <summary>Returns the count of a key, unless it shares a counter. That one's count is no fact about the key.</summary>
+    /// <summary>Returns a key's count, or zero if it uses a shared counter, which says nothing about the key.</summary>
     public PermitCount Find(PermitKey key)
     {
         lock (_lock)
@@ -48,14 +49,15 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
 
     public PermitAnswer Take(PermitRequest request, Decision decision = Decision.AsOwner) => Update(request.Known, request.Permits, request.Limit, decision);
 
-    /// <summary>Takes the count of another instance. The higher count and the earlier end win, so counts may arrive twice and
-    /// in any order, and none outlasts its window.</summary>
+    /// <summary>Merges another instance's count. The higher count and the earlier end win, so counts may arrive twice
+    /// and in any order, and none outlasts its window.</summary>
     public void Merge(PermitCount count) => Update(count, permits: 0, limit: 0, Decision.AsOwner);
 
-    /// <summary>Returns whether a count may hold requests of the window before, which must not be charged to the present one.</summary>
+    /// <summary>Returns whether a count may include requests of the previous window, which must not be charged to the
+    /// current window.</summary>
     private static bool IsOfEarlierWindow(PermitCount count, Window present, TimeSpan now)
     {
-        // The count's way has delayed its times, usually by at most an answer and a request.
+        // Transit has delayed the count's times, usually by at most one reply and one request.
         TimeSpan length = count.Key.Window;
         TimeSpan tolerance = TimeSpan.Min(length / 2, 2 * PermitMethods.TakeTimeout);
         TimeSpan end = now + count.TimeLeft;
@@ -108,8 +110,8 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         return answer;
     }
 
-    /// <summary>A key stays with its shared counter while that runs, even if the table has room again. It would otherwise get
-    /// its permits twice.</summary>
+    /// <summary>Finds a key's counter. A key keeps its shared counter until that window ends, even if the table has
+    /// space again. Otherwise it would get its permits twice.</summary>
     private (Dictionary<PermitKey, Window> Table, PermitKey Place) FindPlace(PermitKey key, TimeSpan now)
     {
         PermitKey shared = new(High: 0, key.Low % SharedCounters, key.Window);
@@ -127,7 +129,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         _nextPruning = now + s_pruneInterval;
         foreach (Dictionary<PermitKey, Window> table in (ReadOnlySpan<Dictionary<PermitKey, Window>>)[_own, _shared])
         {
-            // While there is room, a window that has ended stays for as long as counts that overlap it can arrive.
+            // While there is space, an expired window stays for as long as overlapping counts can arrive.
             bool hasRoom = table.Count < KeyLimit / 2;
             foreach ((PermitKey key, Window window) in table)
             {
@@ -139,10 +141,11 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         }
     }
 
-    /// <summary>The present or last window of a key.</summary>
-    /// <param name="Used">The permits that are taken, without those of requests that have timed out. These may still reach an
-    /// owner, which would charge them twice if a count had brought them before.</param>
-    /// <param name="Estimate">The count with those requests. It serves only decisions without the owner.</param>
+    /// <summary>The current or last rate limit window of a key.</summary>
+    /// <param name="Used">The permits taken, excluding requests that timed out. Those may still reach the owner, which
+    /// would count them twice.</param>
+    /// <param name="Estimate">The count including those requests. It is used only for decisions without the
+    /// owner.</param>
     /// <param name="End">When it ends.</param>
     /// <param name="PreviousEnd">When the window before ended, if that is known.</param>
     private readonly record struct Window(int Used, int Estimate, TimeSpan End, TimeSpan PreviousEnd)
@@ -154,13 +157,14 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
             Decision.AsOwner => this with { Used = Used + permits },
             Decision.OwnerUnreachable => this with { Used = Used + permits, Estimate = CountFor(decision) + permits },
 
-            // A count that has arrived since the request was sent may hold it already.
+            // A count that arrived after the request was sent may already include it.
             _ => this with { Estimate = Math.Max(Estimate, Math.Min(Used, usedWhenSent)) + permits },
         };
     }
 }
 
-/// <summary>Why an instance decides a request.</summary>
+/// <summary>Why an instance decides a rate-limited request itself: it acts as the key's owner, or the owner did not
+/// reply.</summary>
 internal enum Decision
 {
     AsOwner,

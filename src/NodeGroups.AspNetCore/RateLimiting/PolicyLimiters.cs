@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>Creates our limiters from the framework's options and keys.</summary>
+/// <summary>Creates cluster-wide rate limiters from ASP.NET Core's options and partition keys.</summary>
 internal static class PolicyLimiters
 {
     /// <summary>Returns the scope of the limiter that is being chosen. Only limiters of one scope share counts.</summary>
@@ -21,7 +21,8 @@ internal static class PolicyLimiters
         return new FixedWindowLimiter(starter, PermitKey.Of(text, options.Window), options.PermitLimit) { ReplacesFrameworkLimiter = true };
     }
 
-    /// <summary>The framework's partitions ignore <c>AutoReplenishment</c>, too, and the order of a queue needs a queue.</summary>
+    /// <summary>Validates the options. <c>AutoReplenishment</c> is ignored, as in the framework's partitions, and so is
+    /// the queue order, because there is no queue.</summary>
     public static void Validate(FixedWindowRateLimiterOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -37,7 +38,8 @@ internal static class PolicyLimiters
         }
     }
 
-    /// <summary>Returns a text that equal keys have on all instances. Its hash is part of the wire format, so it must not change.</summary>
+    /// <summary>Encodes a key so that equal keys match on all instances. The result's hash is part of the wire format,
+    /// so the encoding must not change.</summary>
     public static string Encode(object? key)
     {
         string? text = key switch
@@ -65,5 +67,5 @@ internal static class PolicyLimiters
     }
 }
 
-/// <summary>Where an application uses a limiter: in a named policy, in its global limiter, or elsewhere.</summary>
+/// <summary>Where an application uses a rate limiter: in a named policy, in its global limiter, or elsewhere.</summary>
 internal readonly record struct LimiterScope(string? PolicyName, bool IsGlobal);

@@ -7,12 +7,13 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>Starts the node's one <see cref="PermitCounter"/>, with the host or at its first use. Thread-safe.</summary>
+/// <summary>Starts the node's rate limit counter (<see cref="PermitCounter"/>), with the host or at first use.
+/// Thread-safe.</summary>
 internal sealed class RateLimitStarter : NodeLifecycleService
 {
     private readonly IServiceProvider _services;
 
-    /// <summary>One for all containers that share the node.</summary>
+    /// <summary>Shared by all service providers that use the node.</summary>
     private readonly StrongBox<Task<PermitCounter>?> _shared;
 
     public RateLimitStarter(IServiceProvider services)
@@ -23,7 +24,7 @@ internal sealed class RateLimitStarter : NodeLifecycleService
         _shared = Starter.Shared.GetOrAdd(typeof(RateLimitStarter), static () => new StrongBox<Task<PermitCounter>?>());
     }
 
-    /// <summary>Gets the counter. After a start that has failed, this starts it again.</summary>
+    /// <summary>Gets the counter. A failed startup is retried.</summary>
     public Task<PermitCounter> Counter => Volatile.Read(ref _shared.Value) is { IsCompletedSuccessfully: true } started ? started : StartCounter();
 
     /// <summary>Gets the name that keeps this application's policies apart from those of others in the cluster.</summary>

@@ -4,9 +4,11 @@ using Microsoft.AspNetCore.RateLimiting;
 
 namespace NodeGroups.RateLimiting;
 
-/// <summary>The middleware's first limiter. It lets that charge each of the application's once, and starts a <see cref="LimitedRequest"/>.</summary>
-/// <remarks>The middleware first tries all limiters with <c>AttemptAcquire</c>. If one refuses, as ours always do, it asks all
-/// again with <c>AcquireAsync</c>, and does not return the permits of the first round. So this skips that round.</remarks>
+/// <summary>Wraps the application's global rate limiter so that the middleware charges each limiter only once per
+/// request. It also creates the <see cref="LimitedRequest"/>.</summary>
+/// <remarks>The middleware first tries all limiters with <c>AttemptAcquire</c>. If one refuses, as ours always do, it
+/// tries all again with <c>AcquireAsync</c>, without returning the first permits. So this class skips the first
+/// round.</remarks>
 /// <param name="inner">The application's <c>GlobalLimiter</c>.</param>
 internal sealed class SingleAttemptLimiter(PartitionedRateLimiter<HttpContext>? inner) : PartitionedRateLimiter<HttpContext>
 {
@@ -26,7 +28,8 @@ internal sealed class SingleAttemptLimiter(PartitionedRateLimiter<HttpContext>? 
         return hasPassed ? AsGlobalLimiter(() => inner.AttemptAcquire(resource, permitCount)) : PermitLease.Undecided;
     }
 
-    /// <summary>This method is not <c>async</c>, so that the request stays current while its caller asks the endpoint's policy.</summary>
+    /// <summary>Not <c>async</c>, so that <see cref="LimitedRequest.Current"/> stays set while the caller runs the
+    /// endpoint's policy.</summary>
     protected override ValueTask<RateLimitLease> AcquireAsyncCore(HttpContext resource, int permitCount, CancellationToken cancellationToken)
     {
         LimitedRequest request = new(resource.GetEndpoint());
@@ -74,7 +77,8 @@ internal sealed class SingleAttemptLimiter(PartitionedRateLimiter<HttpContext>? 
         await base.DisposeAsyncCore().ConfigureAwait(false);
     }
 
-    /// <summary>Each use can create a limiter, which must get the same key as in the middleware.</summary>
+    /// <summary>Runs an operation in the global limiter's scope. It may create a limiter, which must get the same key
+    /// as in the middleware.</summary>
     private static T AsGlobalLimiter<T>(Func<T> use)
     {
         LimitedRequest? before = LimitedRequest.Current;
