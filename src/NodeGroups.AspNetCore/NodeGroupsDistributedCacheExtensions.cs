@@ -42,7 +42,7 @@ public static class NodeGroupsDistributedCacheExtensions
             new BlockedCallers((provider.GetService<StartPlan>() ?? new StartPlan()).Platform.PoolWatch)));
         services.AddSingleton<INodeGroupsCacheCleaner>(static provider => new CacheCleaner(provider.GetRequiredService<CacheStarter>()));
 
-        // As the first service, so that the others find the cache copied.
+        // This is the first hosted service, so that the cache is already copied when the others start.
         services.Insert(
             0, ServiceDescriptor.Singleton<IHostedService, CacheStarter>(static provider => provider.GetRequiredService<CacheStarter>()));
         services.AddSingleton<IStartupFilter, EarlySessionCommit>();

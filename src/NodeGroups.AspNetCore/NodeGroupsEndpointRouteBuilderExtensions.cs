@@ -48,7 +48,7 @@ public static class NodeGroupsEndpointRouteBuilderExtensions
         group.MapGet("cluster.js", PageFiles.WriteScriptAsync);
         group.MapGet("cluster.css", PageFiles.WriteStyleAsync);
 
-        // A further route could collide with one of a released application.
+        // The cache uses a query parameter, because a new route could collide with an existing application's route.
         group.MapGet("state", http => http.Request.Query.ContainsKey("cache") ? page.WriteCacheAsync(http) : page.WriteStateAsync(http));
         group.MapGet("member", page.WriteMemberAsync);
         group.MapPost("test", page.WriteTestAsync);

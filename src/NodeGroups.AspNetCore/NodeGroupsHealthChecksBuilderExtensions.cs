@@ -28,6 +28,7 @@ public static class NodeGroupsHealthChecksBuilderExtensions
             .AddCheck<LiveCheck>("nodegroups-live", tags: ["live"]);
     }
 
+    /// <summary>The readiness health check of the application's node.</summary>
     private sealed class ReadyCheck(INode node) : IHealthCheck
     {
         public Task<HealthCheckResult> CheckHealthAsync(
@@ -41,6 +42,7 @@ public static class NodeGroupsHealthChecksBuilderExtensions
         }
     }
 
+    /// <summary>The liveness health check of the application's node.</summary>
     private sealed class LiveCheck(INode node) : IHealthCheck
     {
         public Task<HealthCheckResult> CheckHealthAsync(

@@ -7,7 +7,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.OutputCaching;
 
-/// <summary>Keeps pages in the framework's own store, and sends each eviction to all instances. Thread-safe.</summary>
+/// <summary>The store of ASP.NET Core's output cache. It keeps responses in the framework's in-memory store, and sends
+/// each eviction to all instances. Thread-safe.</summary>
 internal sealed class ClusterOutputCacheStore : IOutputCacheStore
 {
     /// <summary>The longest time for which a silent member delays an eviction. The message reaches it later.</summary>
@@ -17,7 +18,7 @@ internal sealed class ClusterOutputCacheStore : IOutputCacheStore
     private readonly INode _node;
     private readonly Counter<long> _cleared;
 
-    /// <summary>One for all containers that share the node.</summary>
+    /// <summary>Shared by all service providers that use the node.</summary>
     private readonly StrongBox<IOutputCacheStore> _memory;
 
     public ClusterOutputCacheStore(IServiceProvider services, Func<IServiceProvider, object> createMemory)
@@ -53,7 +54,8 @@ internal sealed class ClusterOutputCacheStore : IOutputCacheStore
         await EvictHereAsync(hash).ConfigureAwait(false);
         await _node.EnsureStartedAsync(CancellationToken.None).ConfigureAwait(false);
 
-        // The call lets the user's next request see the change. The message also reaches an instance that is away.
+        // The call lets the user's next request see the change. Gossip also reaches an instance that is briefly
+        // unreachable.
         await Task.WhenAll(
             _node.All.CallAllAsync(Evict, hash, s_options, CancellationToken.None).AsTask(),
             _node.All.GossipAsync(Evictions, hash, CancellationToken.None).AsTask()).ConfigureAwait(false);
@@ -70,7 +72,7 @@ internal sealed class ClusterOutputCacheStore : IOutputCacheStore
         return Task.CompletedTask;
     }
 
-    /// <summary>A tag can have any length and any characters, and its hash fits into every frame.</summary>
+    /// <summary>Hashes a tag, so that a tag of any length and characters fits into a frame.</summary>
     private static byte[] Hash(string tag)
     {
         ArgumentNullException.ThrowIfNull(tag);

@@ -7,14 +7,14 @@ using NodeGroups.Caching;
 
 namespace NodeGroups;
 
-/// <summary>Answers the requests that the page makes.</summary>
+/// <summary>Serves the JSON endpoints of the live cluster page (<c>MapNodeGroups</c>).</summary>
 internal sealed class ClusterPage(IServiceProvider services)
 {
     /// <summary>The header that a request for a test message needs: a form on another site cannot send it.</summary>
     public const string TestHeader = "X-NodeGroups";
 
-    /// <summary>The application's node. It is created only now, so that wrong options stop the start and not the
-    /// mapping.</summary>
+    /// <summary>Resolves the node on first use, so that invalid options fail the host's startup and not
+    /// <c>MapNodeGroups</c>.</summary>
     private INode Node => services.GetRequiredService<INode>();
 
     /// <summary>Writes the cluster as the member <c>node</c> sees it, or the application's own node if that is
@@ -29,7 +29,7 @@ internal sealed class ClusterPage(IServiceProvider services)
             }
             catch (CallFailedException)
             {
-                // It ended a moment ago. The page shows who reports now.
+                // The member has just exited. The page shows which node reports instead.
             }
         }
 

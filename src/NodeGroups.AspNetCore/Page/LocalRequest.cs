@@ -4,11 +4,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace NodeGroups;
 
-/// <summary>Judges whether a request comes straight from this machine, and from the page's own site.</summary>
+/// <summary>Checks that a request for the live cluster page comes directly from this machine, and not through a proxy
+/// or from another website.</summary>
 internal static class LocalRequest
 {
     /// <summary>The headers that browsers and HTTP clients send by themselves, besides <c>Sec-*</c>. Proxies, tunnels
-    /// and content networks have too many headers to list, so any other counts as the sign of one.</summary>
+    /// and CDNs have too many headers to list, so any other header indicates a proxy.</summary>
     private static readonly FrozenSet<string> s_clientHeaders = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
         [
@@ -48,13 +49,13 @@ internal static class LocalRequest
             return "the browser is not on this machine";
         }
 
-        // A page of another site can make its own name point to this machine.
+        // With DNS rebinding, another site can make its own name resolve to this machine.
         return NamesThisMachine(http.Request.Host.Host)
             ? null
             : "the host in the request's URL is not localhost or a loopback address";
     }
 
-    /// <summary>A proxy on this machine connects by loopback, too.</summary>
+    /// <summary>Detects a proxy on this machine, which also connects over loopback.</summary>
     private static string? FindIntermediary(HttpRequest request)
     {
         if (HttpProtocol.IsHttp10(request.Protocol))
@@ -67,7 +68,8 @@ internal static class LocalRequest
             : null;
     }
 
-    /// <summary>The application's CORS policy may let other sites read answers, so they must get none.</summary>
+    /// <summary>Detects a cross-site request. The application's CORS policy might let the other site read the
+    /// response.</summary>
     private static string? FindOtherSite(HttpRequest request)
     {
         // Old browsers send no Sec-Fetch-Site, and no browser sends it to a proxy's plain HTTP address.

@@ -2,8 +2,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace NodeGroups;
 
-/// <summary>Serves the page, its script and its style.</summary>
-/// <remarks>Nothing is inline: a proxy may add the policy <c>default-src 'self'</c>, and browsers obey both.</remarks>
+/// <summary>Serves the HTML, script and style sheet of the live cluster page.</summary>
+/// <remarks>Nothing is inline, because a proxy may add the policy <c>default-src 'self'</c>, and browsers enforce both
+/// policies.</remarks>
 internal static class PageFiles
 {
     private const string ScriptType = "text/javascript";

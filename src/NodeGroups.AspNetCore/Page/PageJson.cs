@@ -3,7 +3,7 @@ using NodeGroups.Caching;
 
 namespace NodeGroups;
 
-/// <summary>Source-generated JSON metadata of what the page reads.</summary>
+/// <summary>Source-generated JSON metadata for the responses of the live cluster page.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(CacheSurvey))]

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups;
 
-/// <summary>Decides who sees the cluster: users that the application authorizes, or only browsers on this machine if
-/// it requires no authorization.</summary>
+/// <summary>Controls access to the live cluster page. The application's authorization decides if it has any; otherwise
+/// only browsers on this machine are admitted.</summary>
 internal sealed partial class ViewerCheck(IServiceProvider services)
 {
     private readonly ILogger _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.Page");
@@ -29,11 +29,12 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
             endpoint.RequestDelegate = http => AnswerAsync(http, next);
         });
 
-        // The application adds its authorization after the mapping, so only its start shows whether there is any.
+        // The application adds its authorization after the mapping, so the check must wait for startup.
         services.GetService<IHostApplicationLifetime>()?.ApplicationStarted.Register(() => _ = CheckAtStartupAsync());
     }
 
-    /// <summary>Returns whether the application has decided: its authorization then runs before the endpoint.</summary>
+    /// <summary>Returns whether the application has configured authorization or anonymous access for an
+    /// endpoint.</summary>
     private static async ValueTask<bool> IsDecidedAsync(EndpointMetadataCollection metadata, IServiceProvider scope) =>
         metadata.GetMetadata<IAuthorizeData>() is not null
         || metadata.GetMetadata<AuthorizationPolicy>() is not null
@@ -51,7 +52,7 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
             return;
         }
 
-        // Any client can repeat it without end, so only the first one is a warning.
+        // Any client can repeat the request endlessly, so only the first rejection is a warning.
         LogLevel level = Interlocked.Exchange(ref _hasWarned, 1) == 0 ? LogLevel.Warning : LogLevel.Debug;
         Refused(_logger, level, http.Connection.RemoteIpAddress, obstacle);
         http.Response.StatusCode = StatusCodes.Status404NotFound;
