@@ -5,7 +5,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>What the parts that connect one cache to a node share.</summary>
+/// <summary>The node, clock and diagnostics that the classes which distribute one HybridCache's or FusionCache's
+/// invalidations share. It also restarts their loops.</summary>
 internal sealed class CacheContext
 {
     private readonly LoopGuard _loops;
@@ -31,10 +32,10 @@ internal sealed class CacheContext
 
     public CacheReports Reports { get; }
 
-    /// <summary>Gets the time of day, in ticks of UTC, as notices carry it.</summary>
+    /// <summary>Gets the current time in UTC ticks, as invalidations carry it.</summary>
     public long Now => Clock.GetUtcNow().UtcTicks;
 
-    /// <summary>Gets the time of day before which the cache had no entry.</summary>
+    /// <summary>Gets when the cache was created, in UTC ticks.</summary>
     public long CreatedAt { get; }
 
     public TimeSpan Age => Clock.GetElapsedTime(_created);
@@ -46,7 +47,7 @@ internal sealed class CacheContext
     /// fails.</summary>
     /// <param name="what">Its work, for the log.</param>
     /// <param name="loop">The loop, which starts again after an exception.</param>
-    /// <param name="recover">Runs before it starts again, and makes up for the notices that it may have lost.</param>
+    /// <param name="recover">Runs before a restart, and compensates for invalidations that may have been lost.</param>
     /// <param name="stopping">Ends the loop.</param>
     public Task KeepRunningAsync(string what, Func<Task> loop, Action recover, CancellationToken stopping)
     {
@@ -72,10 +73,10 @@ internal sealed class CacheContext
         }
     }
 
-    /// <param name="services">The container.</param>
+    /// <param name="services">The service provider.</param>
     /// <param name="name">The cache's name.</param>
     /// <param name="line">The call that has registered the cache, for the error.</param>
-    /// <exception cref="InvalidOperationException">The container has no node.</exception>
+    /// <exception cref="InvalidOperationException">The service provider has no node.</exception>
     public static CacheContext Create(IServiceProvider services, string name, string line) => new(
         services.GetService<INode>() ?? throw new InvalidOperationException(
             $"{line} needs a node, but none is registered. Add the line "

@@ -2,7 +2,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Creates a cache when the host starts, so that a wrong registration stops the start.</summary>
+/// <summary>Creates a HybridCache or FusionCache when the host starts, so that a wrong registration fails at
+/// startup.</summary>
 /// <param name="resolve">Creates the cache unless it exists.</param>
 internal sealed class CacheLifetime(Action resolve) : IHostedLifecycleService
 {
@@ -12,7 +13,7 @@ internal sealed class CacheLifetime(Action resolve) : IHostedLifecycleService
         return Task.CompletedTask;
     }
 
-    /// <summary><c>WebHost</c> knows no earlier step.</summary>
+    /// <summary>Also creates the cache, because <c>WebHost</c> never calls <see cref="StartingAsync"/>.</summary>
     public Task StartAsync(CancellationToken cancellationToken) => StartingAsync(cancellationToken);
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;

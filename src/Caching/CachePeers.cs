@@ -4,16 +4,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Knows which members have the same cache, and can therefore publish notices. Thread-safe.</summary>
-/// <remarks>A member counts as having it until it has said otherwise, which one of 0.1.1443 or older never does. A
-/// cache that is created later makes itself known by its greeting.</remarks>
+/// <summary>Tracks which members have the same HybridCache or FusionCache, and can therefore publish invalidations.
+/// Thread-safe.</summary>
+/// <remarks>A member is assumed to have the cache until it denies that, which versions up to 0.1.1443 never do. A cache
+/// that is created later announces itself with a greeting.</remarks>
 internal sealed class CachePeers(CacheContext context, string topic)
 {
-    /// <summary>Up to this size all members are connected with each other, so a question costs no new connection.
-    /// </summary>
+    /// <summary>Up to this cluster size, all members are connected, so a query needs no new connection.</summary>
     private const int ConnectedMembers = 32;
 
-    /// <summary>The time in which members with the cache have greeted, and need not be asked any more.</summary>
+    /// <summary>The time within which members with the cache send a greeting, which makes a query
+    /// unnecessary.</summary>
     private static readonly TimeSpan s_greetingTime = TimeSpan.FromSeconds(5);
 
     private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_subscribes =
@@ -27,7 +28,7 @@ internal sealed class CachePeers(CacheContext context, string topic)
 
     public void Forget(NodeId member) => _hasCache.TryRemove(member, out _);
 
-    /// <summary>Asks a member until it has answered, greeted or gone.</summary>
+    /// <summary>Queries whether a member has the cache, until it replies, sends a greeting or is gone.</summary>
     public async Task AskAsync(Member member, CancellationToken stopping)
     {
         try

@@ -4,7 +4,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The metrics and log events of one cache. Each warning is logged once; the metrics count on.</summary>
+/// <summary>The metrics and log events about the invalidations of one HybridCache or FusionCache. Each warning is
+/// logged once, and the metrics keep counting.</summary>
 internal sealed partial class CacheReports
 {
     private const string CacheTag = "nodegroups.cache";
@@ -49,7 +50,7 @@ internal sealed partial class CacheReports
             + "L2 cache.");
     }
 
-    /// <summary>Gets the cache's name, without characters that could forge a line of a log.</summary>
+    /// <summary>Gets the cache's name, without characters that could forge a log entry.</summary>
     public string Name { get; }
 
     public ILogger Logger { get; }
@@ -191,7 +192,7 @@ internal sealed partial class CacheReports
         }
         catch (Exception)
         {
-            // A listener of the application threw, which must cost no notice.
+            // An exception from the application's metrics listener must not lose an invalidation.
         }
     }
 }

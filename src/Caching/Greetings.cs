@@ -1,9 +1,10 @@
 namespace NodeGroups.Caching;
 
-/// <summary>How a greeting names a node.</summary>
+/// <summary>Whether a cache's greeting (see <see cref="Greetings"/>) lists a node, and when its sender met that
+/// node.</summary>
 internal enum Meeting
 {
-    /// <summary>The greeting is for others.</summary>
+    /// <summary>The greeting does not list the node.</summary>
     None,
 
     /// <summary>The node was a member when the greeter started, or soon after.</summary>
@@ -13,9 +14,10 @@ internal enum Meeting
     Later,
 }
 
-/// <summary>Writes and reads the notices with which a cache names the members that it has met.</summary>
-/// <remarks>The ids of <see cref="Meeting.AtStart"/> have all bits inverted, because a cache of 0.1.1443 would clear
-/// itself if it found its id.</remarks>
+/// <summary>Encodes and decodes greetings: messages in which a HybridCache or FusionCache lists the members that it has
+/// just met, so that they can detect a merge of clusters.</summary>
+/// <remarks>The IDs of <see cref="Meeting.AtStart"/> have all bits inverted, because a cache of version 0.1.1443 would
+/// clear itself if it found its ID.</remarks>
 internal static class Greetings
 {
     public static Notice Create(IReadOnlyList<Member> members, Meeting meeting)

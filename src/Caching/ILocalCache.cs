@@ -1,15 +1,15 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The cache of this instance, as a <see cref="NoticeListener"/> changes it.</summary>
-/// <remarks>No method may change the second level: the publisher of a notice has done that, and all instances share it.
-/// Only a fill that is known to be overtaken takes back its own write.</remarks>
+/// <summary>This instance's HybridCache or FusionCache, as the target of received invalidations.</summary>
+/// <remarks>No method may change the L2 cache, which is shared and which the publisher has already changed. The
+/// exception is to undo this instance's own write of a value that is known to be stale.</remarks>
 internal interface ILocalCache
 {
-    /// <summary>Reports that notices can arrive from now on.</summary>
+    /// <summary>Reports that invalidations can arrive from now on.</summary>
     ValueTask OnConnectedAsync();
 
-    /// <summary>Applies a notice, without publishing. Calls start in order, but may overlap.</summary>
-    /// <returns>False if the notice is damaged or unknown.</returns>
+    /// <summary>Applies an invalidation, without publishing. Calls start in order, but may overlap.</summary>
+    /// <returns>False if the invalidation is damaged or unknown.</returns>
     ValueTask<bool> ApplyAsync(Notice notice);
 
     /// <summary>Invalidates all entries in memory, without publishing.</summary>

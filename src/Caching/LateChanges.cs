@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>How the distributed cache tells the caches in front of it that it has served old values, as during a partition.
-/// Invalidations can arrive before it has caught up, so those caches may have copied such a value again.</summary>
+/// <summary>The local topic on which the distributed cache tells HybridCache and FusionCache that it has served stale
+/// values, for example during a partition.</summary>
+/// <remarks>Invalidations can arrive before the distributed cache has caught up, so those caches may have copied a
+/// stale value again.</remarks>
 internal static class LateChanges
 {
     /// <summary>Gets the topic, in the node's local group. Its messages are empty.</summary>

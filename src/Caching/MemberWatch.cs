@@ -2,20 +2,22 @@ using NodeGroups.Delivery;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Decides which changes of the membership can have cost a notice that gossip neither repairs nor counts, and
-/// clears the cache for those alone. Thread-safe.</summary>
+/// <summary>Clears a HybridCache or FusionCache after a membership change that may have lost an invalidation which
+/// gossip neither repairs nor reports. Thread-safe.</summary>
 /// <remarks>
-/// <para>A member with the cache that dies takes its last notices along. If it was only cut off, it may publish more.
-/// Gossip repairs those if it returns within the retention, but not if it returns later, or is replaced.</para>
-/// <para>Clusters that have never met can merge, as when an instance has started during a cut. To gossip that is a
-/// join. So a cache greets each new member, and a cache that is greeted by a stranger knows of the merge.</para>
+/// <para>When a member with the cache dies, its last invalidations may be lost. If it was only partitioned, it may
+/// publish more. Gossip repairs those if it returns within the retention, but not if it returns later or is
+/// replaced.</para>
+/// <para>Separate clusters can also merge, as when an instance started during a partition. Gossip sees only a join. So
+/// each cache greets new members, and a late greeting from an unknown node reveals the merge.</para>
 /// </remarks>
 internal sealed class MemberWatch(CacheContext context, string topic, NoticeSender sender, NoticeInbox inbox)
 {
     /// <summary>Most dead members never return, so only the last ones are remembered.</summary>
     private const int DeathLimit = 1024;
 
-    /// <summary>When a cut ends, the others' return and this node's objection are at most this far apart.</summary>
+    /// <summary>When a partition ends, the longest time between the others' return and this node's refutation of its
+    /// death.</summary>
     private static readonly TimeSpan s_reunionTime = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
@@ -26,13 +28,13 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
     private readonly HashSet<NodeId> _yetToGreet =
         [.. context.Node.All.View.Members.Select(static member => member.Id).Except([context.Node.Id])];
 
-    /// <summary>The members of whom a notice was skipped, and who have not greeted yet.</summary>
+    /// <summary>The members from which an invalidation was skipped, and which have not greeted yet.</summary>
     private readonly HashSet<NodeId> _skipped = [];
 
     /// <summary>The cache's age at the death of each member.</summary>
     private readonly OrderedDictionary<NodeId, TimeSpan> _deaths = [];
 
-    /// <summary>The dead members with the cache in whose place nobody has joined yet.</summary>
+    /// <summary>The dead members with the cache that no joining node has replaced yet.</summary>
     private readonly List<NodeId> _missing = [];
     private TimeSpan? _lastTimelyReturn;
 
@@ -41,8 +43,10 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
 
     public void OnMessage(NodeId origin) => _peers.OnMessage(origin);
 
-    /// <summary>Returns whether a notice is older than the cache: gossip gives a new member those of the last minute.
-    /// The publisher's clock may be behind, so it is believed only until its greeting, which also tests it.</summary>
+    /// <summary>Returns whether to skip an invalidation that predates the cache. Gossip gives a new member those of the
+    /// last minute.</summary>
+    /// <remarks>The publisher's clock may be behind, so it is trusted only until its greeting, whose timestamp checks
+    /// that clock.</remarks>
     public bool TrySkip(NodeId origin, Notice notice)
     {
         lock (_lock)
@@ -88,8 +92,8 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
         return true;
     }
 
-    /// <summary>Clears the cache after a pause of unknown length. After a short cut, the deaths of the other side have
-    /// done what is needed.</summary>
+    /// <summary>Clears the cache after this node was declared dead, because it may have paused for any time. A short
+    /// partition is exempt: the deaths of the other side have already caused any needed clearing.</summary>
     public async Task OnDeclaredDeadAsync(CancellationToken stopping)
     {
         TimeSpan now = context.Age;
@@ -138,8 +142,8 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
         }
     }
 
-    /// <summary>Instances that start together meet some members late, too. That is no merge while gossip has all notices
-    /// since then, and the time to fetch them.</summary>
+    /// <summary>Returns whether gossip still retains all invalidations since a cache age, with time to fetch them.
+    /// Until then, meeting a member late does not count as a merge.</summary>
     private bool IsAllKeptSince(TimeSpan age) => context.Age - age < _retention / 2;
 
     private void Meet(Member[] members, Meeting meeting, CancellationToken stopping)
@@ -155,7 +159,7 @@ internal sealed class MemberWatch(CacheContext context, string topic, NoticeSend
         }
     }
 
-    /// <returns>Whether a notice may be lost.</returns>
+    /// <returns>Whether an invalidation may be lost.</returns>
     private bool Record(IReadOnlyList<Member> failed, Member[] joined)
     {
         lock (_lock)

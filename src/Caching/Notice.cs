@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace NodeGroups.Caching;
 
-/// <summary>What a notice means. The numbers are on the wire.</summary>
+/// <summary>The kind of a cache invalidation. The numbers are part of the wire format.</summary>
 internal enum NoticeKind : byte
 {
     /// <summary>Every cache must clear itself. There is no content.</summary>
@@ -21,9 +21,10 @@ internal enum NoticeKind : byte
     Message = 5,
 }
 
-/// <summary>One invalidation. A gossip message has one or more, each as its kind, its length and its content.</summary>
-/// <remarks>A notice's times precede it as a greeting that begins with an id of zeros. Caches of 0.1.1443 ignore that,
-/// whereas they would warn of a new kind.</remarks>
+/// <summary>One invalidation of a HybridCache or FusionCache. A gossip message contains one or more, each encoded as
+/// kind, length and content.</summary>
+/// <remarks>The timestamps precede the invalidation, disguised as a greeting whose first ID is zero. Version 0.1.1443
+/// ignores that, but would warn about a new kind.</remarks>
 internal readonly record struct Notice(NoticeKind Kind, ReadOnlyMemory<byte> Content)
 {
     private const int HeadBytes = 1 + sizeof(int);
@@ -33,12 +34,12 @@ internal readonly record struct Notice(NoticeKind Kind, ReadOnlyMemory<byte> Con
 
     public static Notice Clear => new(NoticeKind.Clear, default);
 
-    /// <summary>Gets a value indicating whether a received notice was published by this node.</summary>
+    /// <summary>Gets whether this node published a received invalidation.</summary>
     public bool IsFromThisNode { get; init; }
 
-    /// <summary>Gets when the change began, and when it had reached the second level, in ticks of UTC by the
-    /// publisher's clock. The first is 0 if a fill is stored or taken back, which overtakes no other fill.
-    /// Caches of 0.1.1443 send no times.</summary>
+    /// <summary>Gets when the change started and when it had reached the L2 cache, in the publisher's UTC ticks. The
+    /// first is 0 for storing or undoing a factory's result, which makes no other result stale. Version 0.1.1443 sends
+    /// no times.</summary>
     public (long Changed, long Published)? Times { get; init; }
 
     public int Size => HeadBytes + Content.Length + (Times is null ? 0 : HeadBytes + TimesBytes);
@@ -62,8 +63,8 @@ internal readonly record struct Notice(NoticeKind Kind, ReadOnlyMemory<byte> Con
         return message;
     }
 
-    /// <summary>Takes the first notice off a message.</summary>
-    /// <returns>False if the message does not start with a whole notice.</returns>
+    /// <summary>Reads the first invalidation of a message, and advances past it.</summary>
+    /// <returns>False if the message does not start with a whole invalidation.</returns>
     public static bool TryRead(ref ReadOnlyMemory<byte> message, out Notice notice)
     {
         if (!TryReadWithoutTimes(ref message, out notice))
@@ -86,7 +87,7 @@ internal readonly record struct Notice(NoticeKind Kind, ReadOnlyMemory<byte> Con
         return isWhole;
     }
 
-    /// <returns>The place for the content.</returns>
+    /// <returns>The span for the content.</returns>
     private static Span<byte> WriteHead(scoped ref Span<byte> rest, NoticeKind kind, int length)
     {
         rest[0] = (byte)kind;

@@ -1,9 +1,10 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Applies received notices to a cache that may be slow or throw. Thread-safe.</summary>
+/// <summary>Queues received invalidations, and applies them to a cache that may be slow or throw. If one is lost, it
+/// clears the cache. Thread-safe.</summary>
 internal sealed class NoticeInbox
 {
-    /// <summary>Each notice can take a round trip to the second level, for which the next ones must not wait.</summary>
+    /// <summary>Invalidations are applied concurrently, because each can take a round trip to the L2 cache.</summary>
     private const int ConcurrencyLimit = 64;
     private const int LongestPauseSeconds = 32;
 
@@ -22,7 +23,8 @@ internal sealed class NoticeInbox
             () => context.KeepRunningAsync("applying invalidations", DrainAsync, OnLoopFailed, stopping));
     }
 
-    /// <summary>Gets or sets a value indicating whether the cache is kept off the thread that adds a notice.</summary>
+    /// <summary>Gets or sets whether invalidations are applied on the thread pool instead of the adding
+    /// thread.</summary>
     public bool LeavesThread { get; set; }
 
     public void Add(Notice notice)
@@ -42,7 +44,7 @@ internal sealed class NoticeInbox
         }
     }
 
-    /// <summary>Clears the cache, as a loop that has thrown may have lost a notice.</summary>
+    /// <summary>Clears the cache, because a failed loop may have lost an invalidation.</summary>
     public void OnLoopFailed() => Clear(ClearReasons.Failure);
 
     private async Task DrainAsync()
@@ -105,7 +107,7 @@ internal sealed class NoticeInbox
             return;
         }
 
-        // The pause grows, since a cache that keeps throwing must not be cleared all the time.
+        // Exponential backoff keeps a cache that always throws from being cleared constantly.
         TimeSpan pause = TimeSpan.FromSeconds(_pauseSeconds);
         _pauseSeconds = Math.Min(2 * _pauseSeconds, LongestPauseSeconds);
         try

@@ -4,8 +4,8 @@ using NodeGroups.Delivery;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Subscribes to the notices of one cache when the node has started, and clears the cache whenever one may
-/// have been missed.</summary>
+/// <summary>Subscribes to the invalidations of one HybridCache or FusionCache once the node has started, and clears the
+/// cache whenever an invalidation may have been missed.</summary>
 internal sealed class NoticeListener : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -14,7 +14,8 @@ internal sealed class NoticeListener : IDisposable
     private readonly ILocalCache _cache;
     private readonly NoticeInbox _inbox;
 
-    /// <summary>A cache that is younger than its node may have missed the greetings.</summary>
+    /// <summary>Whether the cache was created before its node started. Otherwise it may have missed the
+    /// greetings.</summary>
     private readonly bool _hasWaitedForStart;
 
     public NoticeListener(CacheContext context, NoticeSender sender, ILocalCache cache)
@@ -38,10 +39,11 @@ internal sealed class NoticeListener : IDisposable
     /// <inheritdoc cref="NoticeInbox.OnCacheFailed"/>
     public void OnCacheFailed(Exception exception) => _inbox.OnCacheFailed(exception);
 
-    /// <summary>Takes the notice of another cache on this node.</summary>
+    /// <summary>Receives an invalidation from another cache on this node.</summary>
     public void Receive(Notice notice) => _inbox.Add(notice);
 
-    /// <summary>Stops listening. The source has no timer, and stays usable for the loops that are ending.</summary>
+    /// <summary>Stops listening. The token source is not disposed: it has no timer, and ending loops still use
+    /// it.</summary>
     public void Dispose() => _stop.Cancel();
 
     private Task KeepRunningAsync(string what, Func<Task> loop) =>
@@ -84,7 +86,7 @@ internal sealed class NoticeListener : IDisposable
     private async Task WatchLossAsync(
         ISubscription<ReadOnlyMemory<byte>> subscription, MemberWatch members, CancellationToken stopping)
     {
-        // MayHaveLostMore does not say who has died or returned, so MemberWatch judges that by the views.
+        // MayHaveLostMore does not say who died or returned, so the membership views decide that case.
         await foreach (LossReport report in subscription.WatchLossAsync(stopping).ConfigureAwait(false))
         {
             if (report.Lost > 0 || report.Dropped > 0)

@@ -1,9 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>A bounded queue in which one <see cref="NoticeKind.Clear"/> replaces what has no room. Thread-safe.
-/// </summary>
-/// <param name="drain">Takes notices until <see cref="TryTake"/> fails. It starts on the thread that adds to an idle
-/// queue, which saves a change of threads, and never runs twice at a time.</param>
+/// <summary>A bounded queue of cache invalidations. On overflow, its user replaces the contents with a single request
+/// to clear the cache. Thread-safe.</summary>
+/// <param name="drain">Takes invalidations until <see cref="TryTake"/> fails. It starts on the thread that adds to an
+/// idle queue, which saves a thread switch, and never runs concurrently with itself.</param>
 internal sealed class NoticeQueue(Func<Task> drain)
 {
     public const int CountLimit = 16_384;
@@ -19,7 +19,7 @@ internal sealed class NoticeQueue(Func<Task> drain)
     private bool _mustClear;
     private bool _isDraining;
 
-    /// <returns>False if there is no room.</returns>
+    /// <returns>False if the queue is full.</returns>
     public bool TryAdd(Notice notice)
     {
         lock (_lock)
@@ -37,8 +37,8 @@ internal sealed class NoticeQueue(Func<Task> drain)
         return true;
     }
 
-    /// <summary>Drops all notices, and puts a <see cref="NoticeKind.Clear"/> in their place.</summary>
-    /// <returns>The number of dropped notices.</returns>
+    /// <summary>Replaces all invalidations with one <see cref="NoticeKind.Clear"/>.</summary>
+    /// <returns>The number of dropped invalidations.</returns>
     public int ReplaceWithClear()
     {
         int dropped;
@@ -53,7 +53,7 @@ internal sealed class NoticeQueue(Func<Task> drain)
         return dropped;
     }
 
-    /// <summary>Puts a <see cref="NoticeKind.Clear"/> before all notices.</summary>
+    /// <summary>Puts a <see cref="NoticeKind.Clear"/> at the front of the queue.</summary>
     /// <returns>False if one is waiting already.</returns>
     public bool RequestClear()
     {
@@ -67,8 +67,8 @@ internal sealed class NoticeQueue(Func<Task> drain)
         return isNew;
     }
 
-    /// <summary>Replaces the content of a list with the next notices.</summary>
-    /// <returns>False if there are none. The caller must then end.</returns>
+    /// <summary>Replaces the contents of a list with the next invalidations.</summary>
+    /// <returns>False if there are none. The caller must then stop draining.</returns>
     public bool TryTake(List<Notice> batch)
     {
         batch.Clear();
@@ -91,7 +91,7 @@ internal sealed class NoticeQueue(Func<Task> drain)
         }
     }
 
-    /// <summary>Returns a task that completes when notices are taken next; null if the queue is idle.</summary>
+    /// <summary>Returns a task that completes when invalidations are next taken; null if the queue is idle.</summary>
     public Task? WhenProgressed()
     {
         lock (_lock)

@@ -1,6 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Publishes the notices of one cache in order, from the node's start on. Thread-safe.</summary>
+/// <summary>Publishes one cache's invalidations by gossip, in order, and queues them until the node has started.
+/// Thread-safe.</summary>
 internal sealed class NoticeSender
 {
     private static readonly TimeSpan s_retryPause = TimeSpan.FromSeconds(1);
@@ -21,14 +22,14 @@ internal sealed class NoticeSender
 
     private bool IsOpen => _topic is not null && _context.Started.IsCompleted;
 
-    /// <summary>Sets the topic. Notices wait until there is one.</summary>
+    /// <summary>Sets the topic. Invalidations are queued until then.</summary>
     public void Open(Topic<ReadOnlyMemory<byte>> topic)
     {
         _topic = topic;
         _opened.TrySetResult();
     }
 
-    /// <summary>Queues a notice. If there is no room, all caches will clear themselves instead.</summary>
+    /// <summary>Queues an invalidation. If the queue is full, all caches will clear themselves instead.</summary>
     public void Send(Notice notice)
     {
         if (!TryAdd(notice))
@@ -37,8 +38,8 @@ internal sealed class NoticeSender
         }
     }
 
-    /// <summary>Queues a notice, and waits for room if that can help. A cancellation only ends the waiting: the cache
-    /// has changed already, so the others must still hear of it.</summary>
+    /// <summary>Queues an invalidation, and waits for space if that can help. Cancellation ends only the wait: the
+    /// cache has already changed, so the others must still be notified.</summary>
     public async ValueTask SendAsync(Notice notice, CancellationToken cancellationToken)
     {
         while (IsOpen && !cancellationToken.IsCancellationRequested && notice.Size <= NoticeQueue.BytesLimit)
@@ -59,7 +60,7 @@ internal sealed class NoticeSender
     {
         bool isAdded = _queue.TryAdd(notice);
 
-        // Not earlier, because a job that has changed nothing needs no node.
+        // This is registered only now, because a short-lived program that changes nothing needs no node.
         if (!Volatile.Read(ref _awaitsHandOver) && !Interlocked.Exchange(ref _awaitsHandOver, true))
         {
             _context.Node.HandOverAtStop(HandOverAsync);
@@ -68,10 +69,10 @@ internal sealed class NoticeSender
         return isAdded;
     }
 
-    /// <summary>Waits until a node has all notices, or the token is cancelled.</summary>
+    /// <summary>Waits until a node has all invalidations, or the token is cancelled.</summary>
     private async Task HandOverAsync(INode? node, CancellationToken cancellationToken)
     {
-        // Handlers run on during the stop, so their next notice requests a further hand-over.
+        // Handlers keep running during shutdown, so their next invalidation requests another hand-over.
         Volatile.Write(ref _awaitsHandOver, false);
         if (_context.Started.IsCompleted)
         {
@@ -83,7 +84,7 @@ internal sealed class NoticeSender
             return;
         }
 
-        // The container's node has never started, so the drain still waits for it.
+        // The application's node never started, so the drain loop is still waiting for it.
         List<Notice> batch = [];
         while (_queue.TryTake(batch))
         {
@@ -110,7 +111,7 @@ internal sealed class NoticeSender
         {
             if (!isFirst)
             {
-                // The caller who has started this must not be kept for the notices of others.
+                // The caller that started the drain must not be delayed by the invalidations of others.
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             }
 

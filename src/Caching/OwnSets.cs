@@ -1,11 +1,11 @@
 namespace NodeGroups.Caching;
 
-/// <summary>When the application has set keys in a cache without a second level. Such a value has no other copy, so the
-/// notice of an earlier change must not drop it. Times are ticks of UTC. Thread-safe.</summary>
+/// <summary>Remembers when the application set keys in a cache that has no L2 cache. Such a value has no other copy, so
+/// the invalidation of an earlier change must not drop it. Times are UTC ticks. Thread-safe.</summary>
 internal sealed class OwnSets
 {
-    /// <summary>A notice that seems older may come from a clock that is behind, and then counts as the later change.
-    /// </summary>
+    /// <summary>An invalidation that seems older than this may come from a clock that is behind, so it counts as the
+    /// later change.</summary>
     private const long BelievedAge = 100 * TimeSpan.TicksPerMillisecond;
 
     private readonly StampTable _times = new();

@@ -1,6 +1,6 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Why notices were dropped, as the metric says it.</summary>
+/// <summary>The values of the metric tag that says why cache invalidations were dropped.</summary>
 internal static class DropReasons
 {
     public const string Damaged = "damaged";

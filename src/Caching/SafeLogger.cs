@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Caching;
 
-/// <summary>A logger of the application whose exceptions cost only the line. Most lines report that a notice may be
-/// lost, and their writer has yet to clear the cache.</summary>
+/// <summary>Wraps the application's logger and swallows its exceptions, so that a failing logger cannot prevent the
+/// clearing of a cache that follows a log entry.</summary>
 internal sealed class SafeLogger(ILogger inner) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)
