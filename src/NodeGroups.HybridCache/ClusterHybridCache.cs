@@ -3,11 +3,12 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Wraps a cache: publishes its changes, and applies those of other instances. Fills publish nothing.
-/// <see cref="ContextOverload"/> derives from it.</summary>
+/// <summary>Decorates the application's HybridCache: it publishes sets and removals as invalidations, and applies those
+/// of other instances. Storing a factory's result publishes nothing. <see cref="ContextOverload"/> derives from this
+/// class.</summary>
 internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
 {
-    /// <summary>The fill whose value the base class is about to pass to <see cref="SetAsync"/>.</summary>
+    /// <summary>The load whose factory result the base class is about to pass to <see cref="SetAsync"/>.</summary>
     private readonly AsyncLocal<Load?> _fillOfBaseClass = new();
     private readonly InnerCache _inner;
     private readonly CacheContext _context;
@@ -43,8 +44,8 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
             return _reads.GetOrCreateAsync<TState, T>(key!, state, factory, null, options, tags, cancellationToken);
         }
 
-        // The base class builds an overload that we do not override from this call and SetAsync. The mark is set after
-        // the factory has started, so that only the base class has it.
+        // The base class implements an overload that we do not override with this call and SetAsync. The field is set
+        // after the factory has started, so that only the base class sees it.
         Load fill = new(History, LoadSource.Factory, key, History.Latest) { StartedAt = _context.Now };
         ValueTask<T> reading =
             _reads.GetOrCreateAsync<TState, T>(key, state, factory, null, options, tags, cancellationToken);
@@ -103,7 +104,7 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         ValueTask StoreAsync() => _inner.Cache.SetAsync(key, value, options, tags, cancellationToken);
     }
 
-    // A notice reaches these two through a decorator that is connected, too.
+    // A received invalidation reaches these two methods if an outer decorator is connected too.
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) =>
         NoticeScope.Current is not null
             ? _inner.EvictAsync(key)
@@ -159,7 +160,7 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
 
         if (notice.Kind == NoticeKind.Key && _inner.SecondLevel?.Fills.TakeOvertaken(text, changed) is { } write)
         {
-            // Later notices must not wait for the second level.
+            // Later invalidations must not wait for the L2 cache.
             _ = TakeBackAsync(text, write);
         }
 
@@ -210,14 +211,15 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         return Sender.SendAsync(notice, cancellationToken);
     }
 
-    /// <summary>Removes a fill whose write has reached the second level after the change that has outdated it.</summary>
+    /// <summary>Removes a stale factory result that reached the L2 cache after the change that invalidated
+    /// it.</summary>
     private async Task TakeBackAsync(string key, FillWrite write)
     {
         try
         {
             if (await _inner.SecondLevel!.StillHasAsync(key, write).ConfigureAwait(false))
             {
-                // Other instances may have copied it. They must not take back their own fills for this notice.
+                // Other instances may have copied the value. A time of 0 keeps them from undoing their own writes.
                 await _inner.Cache.RemoveAsync(key).ConfigureAwait(false);
                 await _inner.EvictAsync(key).ConfigureAwait(false);
                 await PublishAsync(NoticeKind.Key, key, began: 0, default).ConfigureAwait(false);
@@ -229,6 +231,8 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         }
     }
 
+    /// <summary>Detects whether a factory's state type comes from an overload that HybridCache's base class
+    /// implements.</summary>
     private static class StateType<TState>
     {
         public static readonly bool IsOfBaseClass = typeof(TState).DeclaringType == typeof(HybridCache);

@@ -6,11 +6,11 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Overrides the overload of <c>GetOrCreateAsync</c> whose factory takes a <c>HybridCacheEntryContext</c>.
-/// </summary>
-/// <remarks>The overload exists from version 11 on, and compiling against that would force it on every application. So
-/// two methods that only pass their arguments on are made at run time. Natively compiled programs get the base class's
-/// version, which does not copy hits of the second level into memory.</remarks>
+/// <summary>Generates a subclass of <see cref="ClusterHybridCache"/> at run time, to override the
+/// <c>GetOrCreateAsync</c> overload whose factory takes a <c>HybridCacheEntryContext</c>.</summary>
+/// <remarks>The overload exists from version 11 on, and compiling against that version would force it on every
+/// application. Native AOT programs get the base class's implementation, which does not copy L2 hits into
+/// memory.</remarks>
 internal static class ContextOverload
 {
     private const string AssemblyName = "NodeGroups.HybridCache.ContextOverload";

@@ -3,11 +3,12 @@ using Microsoft.Extensions.Primitives;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The memory of the inner cache. It does not store an overtaken value, which would replace a newer one.
-/// </summary>
-/// <param name="memory">The container's memory, which also has entries of others.</param>
+/// <summary>Wraps HybridCache's in-memory (L1) cache, and discards a value that was invalidated while it was loading,
+/// because it could replace a newer value.</summary>
+/// <param name="memory">The application's memory cache, which others use too.</param>
 /// <param name="history">The cache's history.</param>
-/// <param name="hasSecondLevel">Tells whether entries have to end by our record of tags instead of the cache's.</param>
+/// <param name="hasSecondLevel">Whether there is an L2 cache. If so, our tag history expires entries instead of
+/// HybridCache's.</param>
 internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory history, Func<bool> hasSecondLevel)
     : IMemoryCache
 {
@@ -39,9 +40,11 @@ internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory his
 
     public void Dispose()
     {
-        // The container owns the memory.
+        // The service provider owns the memory cache.
     }
 
+    /// <summary>A memory cache entry that is stored only if its value was not invalidated while it was
+    /// loading.</summary>
     private sealed class GuardedEntry(ICacheEntry entry, Load load, InvalidationHistory history) : ICacheEntry
     {
         public object Key => entry.Key;
@@ -70,7 +73,7 @@ internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory his
 
         public IList<PostEvictionCallbackRegistration> PostEvictionCallbacks => entry.PostEvictionCallbacks;
 
-        /// <summary>Stores the entry. A memory drops one that has got no value.</summary>
+        /// <summary>Stores the entry. A memory cache drops an entry whose value was never set.</summary>
         public void Dispose()
         {
             lock (history.Lock)

@@ -3,13 +3,14 @@ using Microsoft.Extensions.Caching.Hybrid;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Calls the application's factory, which is of either overload of <c>GetOrCreateAsync</c>.</summary>
+/// <summary>Calls the application's factory for either overload of HybridCache's <c>GetOrCreateAsync</c>.</summary>
 internal delegate ValueTask<T> FactoryCall<T>(Delegate factory, object? state, object? entryContext, CancellationToken token);
 
-/// <summary>Reads through a cache so that the value of a factory which an invalidation has overtaken is not stored, nor
-/// given to a caller who came after the invalidation.</summary>
-/// <remarks>HybridCache lets later callers join a running factory. An overtaken one ends with an exception, which stores
-/// nothing and reaches all of them.</remarks>
+/// <summary>Runs HybridCache's <c>GetOrCreateAsync</c> so that a value which was invalidated while its factory ran is
+/// neither stored nor returned to callers that arrived after the invalidation.</summary>
+/// <remarks>HybridCache lets later callers join a running factory. So an invalidated factory ends with an exception,
+/// which stores nothing and reaches all of them. Earlier callers take the value from the exception, and later callers
+/// retry.</remarks>
 internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, CacheContext context)
 {
     private static readonly HybridCacheEntryOptions s_uncached =
@@ -71,14 +72,15 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
                     return await CopyAsync(overtaken.Value).ConfigureAwait(false);
                 }
 
-                // This caller may know of the change. The next factory starts after it has come, so its value will do.
+                // This caller may know of the change. The next factory starts after it arrived, so that value is recent
+                // enough.
                 reading = StartAsync(read with { Number = inner.History.Latest }, options, token);
             }
         }
     }
 
-    /// <summary>Has the inner cache copy a mutable value, as it does for each caller. Calls with one key would be
-    /// joined.</summary>
+    /// <summary>Makes the inner cache copy a mutable value, as it does for each caller. The key is unique, or calls
+    /// would be joined.</summary>
     private ValueTask<T> CopyAsync<T>(T value) => inner.Cache.GetOrCreateAsync(
         string.Create(CultureInfo.InvariantCulture, $"nodegroups.copy.{Interlocked.Increment(ref _copies)}"),
         value,
@@ -120,10 +122,11 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
         return isOvertaken ? throw new OvertakenException<T>(this, read.Key, read.Number, value) : value;
     }
 
-    /// <summary>One call. <c>Number</c> is that of the last invalidation before it. Both overloads use this type, since
-    /// calls that share a factory must agree on the type of its state.</summary>
-    /// <remarks>It must not have the type of the caller's state. Our own cache could be the inner one, so that type would
-    /// grow without end, and the native compiler then refuses this whole assembly.</remarks>
+    /// <summary>The arguments of one <c>GetOrCreateAsync</c> call. <c>Number</c> is the last invalidation before the
+    /// call.</summary>
+    /// <remarks>Both overloads use this type, because calls that share a factory must agree on its state type. It must
+    /// not be generic in the caller's state: our own cache could be the inner cache, so the type would nest endlessly,
+    /// and the native compiler would reject the assembly.</remarks>
     private readonly record struct Read<T>(
         GuardedReads Owner,
         long Number,
@@ -137,7 +140,8 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
         public ValueTask<T> RunFactoryAsync(object? entryContext, CancellationToken token) => Call(Factory, State, entryContext, token);
     }
 
-    /// <summary>Carries a value past the cache.</summary>
+    /// <summary>Carries an invalidated factory result to the waiting callers without letting HybridCache store
+    /// it.</summary>
     private sealed class OvertakenException<T>(GuardedReads owner, string key, long number, T value)
         : Exception("The entry was invalidated while its factory ran. NodeGroups handles this exception.")
     {

@@ -3,11 +3,11 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Brings the inner cache's times of some tags up to date.</summary>
+/// <summary>Reloads the removal times of some HybridCache tags from the L2 cache.</summary>
 internal delegate ValueTask TagRefresh(string[] tags, CancellationToken cancellationToken);
 
-/// <summary>The second level of the inner cache. Only the application's own calls change it: the writes of a
-/// <see cref="NoticeScope"/> and of an overtaken fill are discarded.</summary>
+/// <summary>Wraps HybridCache's L2 cache. It discards the writes that applying a received invalidation would cause
+/// (<see cref="NoticeScope"/>), and factory results that are already invalidated.</summary>
 /// <remarks>The methods that read must not be <c>async</c>; see <see cref="Load"/>. HybridCache does not call the
 /// synchronous ones.</remarks>
 internal class GuardedSecondLevel(
@@ -45,7 +45,7 @@ internal class GuardedSecondLevel(
     public async Task<long?> ReadTagTimeAsync(string tag, CancellationToken token) =>
         StoredFormat.ReadTagTime(await _level.GetAsync(StoredFormat.KeyOfTag(tag), token).ConfigureAwait(false));
 
-    /// <summary>Waits for the end of a fill's write, and returns whether nothing has replaced it.</summary>
+    /// <summary>Waits until a factory result is written, and returns whether the L2 cache still has it.</summary>
     public async Task<bool> StillHasAsync(string key, FillWrite write)
     {
         await write.Ended.ConfigureAwait(false);
@@ -91,7 +91,7 @@ internal class GuardedSecondLevel(
 
     private async ValueTask WriteFillAsync(Load fill, FillWrite record, Func<ValueTask> write)
     {
-        // The record comes first. A notice then either finds it, or has overtaken the fill before its write.
+        // The write is recorded first, so that an invalidation either finds the record or prevents the write.
         Fills.Add(fill.Key, record);
         try
         {
@@ -106,7 +106,7 @@ internal class GuardedSecondLevel(
         }
     }
 
-    /// <summary>Keeps the way without arrays open for a level that has it, as Redis has.</summary>
+    /// <summary>The wrapper for an L2 cache that supports buffers instead of arrays, as Redis does.</summary>
     private sealed class Buffered(
         IBufferDistributedCache level, InvalidationHistory history, CacheContext context, TagRefresh refreshTags)
         : GuardedSecondLevel(level, history, context, refreshTags), IBufferDistributedCache

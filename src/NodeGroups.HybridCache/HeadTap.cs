@@ -2,7 +2,8 @@ using System.Buffers;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Passes an entry on to a writer, and keeps a copy of its first bytes, up to the end of its tags.</summary>
+/// <summary>Forwards a HybridCache entry from the L2 cache to a buffer writer, and copies its header so that its tags
+/// can be read.</summary>
 internal sealed class HeadTap(IBufferWriter<byte> destination) : IBufferWriter<byte>
 {
     private const int FirstStepBytes = 256;

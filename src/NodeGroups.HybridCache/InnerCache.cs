@@ -4,14 +4,17 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The application's cache, with the means to invalidate it on this instance alone. Thread-safe.</summary>
-/// <remarks>Each invalidation is recorded first. A load then either sees it, or has stored its value before.</remarks>
+/// <summary>Holds the application's original HybridCache, and can invalidate its entries on this instance only.
+/// Thread-safe.</summary>
+/// <remarks>Each invalidation is recorded before it is applied, so a concurrent load either sees it or has already
+/// stored its value.</remarks>
 internal sealed class InnerCache : IDisposable
 {
     private readonly InnerServices _services;
     private readonly bool _ownsCache;
 
-    /// <summary>Used only with a second level, whose entries HybridCache judges by the times of their tags.</summary>
+    /// <summary>Used only with an L2 cache, whose entries HybridCache validates against the removal times of their
+    /// tags.</summary>
     private readonly ConcurrentDictionary<string, TagTime> _tagTimes = new();
     private int _clearings;
 
@@ -37,14 +40,14 @@ internal sealed class InnerCache : IDisposable
         return NoticeScope.RunAsync(time: null, () => Cache.RemoveAsync(key));
     }
 
-    /// <summary>Applies the removal of a tag. Memory loses all that has the tag. Of the second level, only what is older
-    /// than the removal becomes invalid, since the publisher may have set new values at once.</summary>
+    /// <summary>Applies the removal of a tag. In memory, all entries with the tag are dropped. In the L2 cache, only
+    /// older entries become invalid, because the publisher may already have set new values.</summary>
     public async ValueTask EvictTagAsync(string tag, long time)
     {
         History.RecordTag(tag);
         await RaiseTagTimeAsync(tag, time).ConfigureAwait(false);
 
-        // A copy from the second level that has begun in between was still judged by the old time.
+        // An L2 read that started in between was still validated against the old time.
         History.RecordTag(tag);
     }
 
@@ -69,7 +72,8 @@ internal sealed class InnerCache : IDisposable
         Interlocked.Increment(ref _clearings);
         History.RecordTag(InvalidationHistory.AllTag);
 
-        // HybridCache would judge the second level by this tag, too. There, the record ends each entry in memory.
+        // HybridCache would apply this tag to the L2 cache too. With an L2 cache, the history alone expires the entries
+        // in memory.
         return SecondLevel is not null
             ? ValueTask.CompletedTask
             : NoticeScope.RunAsync(time: null, () => Cache.RemoveByTagAsync(InvalidationHistory.AllTag));
@@ -83,8 +87,8 @@ internal sealed class InnerCache : IDisposable
         }
     }
 
-    /// <summary>HybridCache reads the time of a tag only once. After a clearing, a later removal may be missing.
-    /// </summary>
+    /// <summary>Rereads tag times after a clearing. HybridCache reads each only once, so it may have missed a
+    /// removal.</summary>
     private async ValueTask RefreshTagsAsync(string[] tags, CancellationToken cancellationToken)
     {
         int clearings = Volatile.Read(ref _clearings);
@@ -122,11 +126,12 @@ internal sealed class InnerCache : IDisposable
 
     private TagTime TimeOf(string tag) => _tagTimes.GetOrAdd(tag, static _ => new TagTime());
 
+    /// <summary>The latest known removal time of one HybridCache tag.</summary>
     private sealed class TagTime
     {
         public long Removed { get; set; }
 
-        /// <summary>Gets or sets the number of clearings before the last look at the second level.</summary>
+        /// <summary>Gets or sets the number of clearings before the time was last read from the L2 cache.</summary>
         public int RefreshedAfter { get; set; }
     }
 }

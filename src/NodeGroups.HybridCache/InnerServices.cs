@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The container as the inner cache sees it: its two levels and its clock are wrapped. The rest of the
-/// application keeps the originals.</summary>
+/// <summary>The service provider from which the application's HybridCache is created. It substitutes wrappers for the
+/// memory cache, the L2 cache and the clock. The rest of the application keeps the originals.</summary>
 internal sealed class InnerServices(
     IServiceProvider services, InvalidationHistory history, CacheContext context, TagRefresh refreshTags)
     : IKeyedServiceProvider
@@ -14,7 +14,7 @@ internal sealed class InnerServices(
     private bool _hasMemory;
     private GuardedSecondLevel? _secondLevel;
 
-    /// <summary>Gets the second level, if the cache has taken both of its levels from here.</summary>
+    /// <summary>Gets the L2 cache, if the cache has resolved both of its levels from this provider.</summary>
     public GuardedSecondLevel? SecondLevel => _hasMemory ? _secondLevel : null;
 
     /// <summary>Creates the cache of a registration that has a type or a factory.</summary>
@@ -23,7 +23,7 @@ internal sealed class InnerServices(
         Type? type = cache.IsKeyedService ? cache.KeyedImplementationType : cache.ImplementationType;
         Delegate? factory = cache.IsKeyedService ? cache.KeyedImplementationFactory : cache.ImplementationFactory;
 
-        // Only Microsoft's cache is known to do without a level that is withheld from it.
+        // Only Microsoft's cache is known to work when the L2 cache is withheld from it.
         bool isMicrosofts = (type ?? factory?.Target?.GetType())?.Assembly == typeof(HybridCacheOptions).Assembly;
         IServiceProvider provider = isMicrosofts || !IsIgnored(services.GetService<IDistributedCache>()) ? this : services;
         return factory switch
@@ -58,14 +58,14 @@ internal sealed class InnerServices(
         return new GuardedMemory(memory, history, () => SecondLevel is not null);
     }
 
-    /// <summary>HybridCache uses no second level that is only another memory. It cannot see that through wrappers.
-    /// </summary>
+    /// <summary>Returns whether HybridCache would ignore an L2 cache because it is only in memory. It cannot detect
+    /// that through wrappers.</summary>
     private bool IsIgnored(IDistributedCache? level) =>
         level?.GetType() == typeof(MemoryDistributedCache)
         && services.GetService<IMemoryCache>()?.GetType() == typeof(MemoryCache);
 
-    /// <summary>Shows the time of a tag's removal while we repeat it, since HybridCache takes that from its clock.
-    /// </summary>
+    /// <summary>A clock that returns the original time of a tag's removal while that removal is replayed, because
+    /// HybridCache takes the time from its clock.</summary>
     private sealed class NoticeClock(TimeProvider clock, InnerServices owner) : TimeProvider
     {
         public override TimeZoneInfo LocalTimeZone => clock.LocalTimeZone;

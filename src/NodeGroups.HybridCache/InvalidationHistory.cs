@@ -2,8 +2,8 @@ using System.Collections.Concurrent;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Numbers the invalidations of a cache, so that a <see cref="Load"/> can tell whether one has overtaken it. A
-/// hit registers nothing, which keeps it fast. Thread-safe.</summary>
+/// <summary>Numbers a HybridCache's invalidations, so that a <see cref="Load"/> can tell whether its value was
+/// invalidated while it was loading. A cache hit records nothing, which keeps it fast. Thread-safe.</summary>
 internal sealed class InvalidationHistory
 {
     /// <summary>The tag that all entries of HybridCache have.</summary>
@@ -14,13 +14,13 @@ internal sealed class InvalidationHistory
     /// <summary>The keys with a running factory or change, which are not forgotten however long that takes.</summary>
     private readonly Dictionary<string, BusyKey> _busyKeys = [];
 
-    /// <summary>Like HybridCache itself, it keeps each tag until all are removed.</summary>
+    /// <summary>The last invalidation of each tag. As in HybridCache, a tag is kept until all are removed.</summary>
     private readonly ConcurrentDictionary<string, long> _tags = new();
     private long _latest;
     private long _latestOfTags;
     private long _latestOfAll;
 
-    /// <summary>Gets the lock under which no invalidation is recorded.</summary>
+    /// <summary>Gets the lock that keeps invalidations from being recorded while it is held.</summary>
     public Lock Lock { get; } = new();
 
     public OwnSets OwnSets { get; } = new();
@@ -61,8 +61,8 @@ internal sealed class InvalidationHistory
 
     public void EndFactory(string key) => Count(key, factories: -1, changes: 0);
 
-    /// <summary>Overtakes all loads of a key until <see cref="EndChange"/>: the second level has the old value for so
-    /// long.</summary>
+    /// <summary>Makes all loads of a key stale until <see cref="EndChange"/>, because the L2 cache may still have the
+    /// old value.</summary>
     public void BeginChange(string key) => Count(key, factories: 0, changes: 1);
 
     public void EndChange(string key)
@@ -71,7 +71,7 @@ internal sealed class InvalidationHistory
         Count(key, factories: 0, changes: -1);
     }
 
-    /// <summary>Returns whether a key may have been invalidated after the invalidation of a number.</summary>
+    /// <summary>Returns whether a key may have been invalidated since a sequence number.</summary>
     public bool IsKeyInvalidatedSince(long number, string key)
     {
         lock (Lock)
@@ -82,7 +82,8 @@ internal sealed class InvalidationHistory
         }
     }
 
-    /// <summary>Returns the same for the tags of an entry; null stands for unknown ones. It takes no lock.</summary>
+    /// <summary>Returns whether any of the tags (null if unknown) may have been invalidated since a sequence number. It
+    /// takes no lock.</summary>
     public bool IsTagInvalidatedSince(long number, string[]? tags)
     {
         if (Volatile.Read(ref _latestOfTags) <= number)
@@ -121,6 +122,7 @@ internal sealed class InvalidationHistory
         }
     }
 
+    /// <summary>The state of a cache key while a factory or change for it is running.</summary>
     private sealed class BusyKey
     {
         public int Factories { get; set; }

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Primitives;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Where the value of a <see cref="Load"/> comes from.</summary>
+/// <summary>Where a value that is being stored in HybridCache comes from.</summary>
 internal enum LoadSource
 {
     SecondLevel,
@@ -12,14 +12,11 @@ internal enum LoadSource
     Caller,
 }
 
-/// <summary>One value on its way into the cache. As a token, it later ends the value's life in memory when one of its
-/// tags is invalidated.</summary>
-/// <remarks>The inner cache tells its levels only the key. It fetches and stores a value in one asynchronous method, so
-/// a callback that is not <c>async</c> can leave the rest in that method's context.</remarks>
-/// <param name="history">The history of the cache.</param>
-/// <param name="source">Where the value comes from.</param>
-/// <param name="key">The value's key.</param>
-/// <param name="number">The last invalidation that the value reflects.</param>
+/// <summary>Tracks one value while it is loaded into HybridCache, to detect a concurrent invalidation. As a change
+/// token, it later expires the value in memory when one of its tags is invalidated.</summary>
+/// <remarks>HybridCache passes only the key to its levels, so the load travels in an <c>AsyncLocal</c>. HybridCache
+/// fetches and stores a value in one asynchronous method, and a callback can set that method's context only if it is
+/// not <c>async</c>.</remarks>
 internal sealed class Load(InvalidationHistory history, LoadSource source, string key, long number) : IChangeToken
 {
     private static readonly AsyncLocal<Load?> s_current = new();
@@ -34,7 +31,7 @@ internal sealed class Load(InvalidationHistory history, LoadSource source, strin
     /// <summary>Gets or sets the value's tags; null if they are unknown.</summary>
     public string[]? Tags { get; set; }
 
-    /// <summary>Gets the time of day at which a factory or a <c>SetAsync</c> has started.</summary>
+    /// <summary>Gets when the factory or <c>SetAsync</c> started, in UTC ticks.</summary>
     public long StartedAt { get; init; }
 
     public bool IsFactoryRunning { get; private set; }
@@ -49,8 +46,8 @@ internal sealed class Load(InvalidationHistory history, LoadSource source, strin
     public static Load? CurrentOf(InvalidationHistory history) =>
         s_current.Value is { } load && load._history == history ? load : null;
 
-    /// <summary>Records the removal of a tag. A factory that removes one of its own tags does not overtake itself, or its
-    /// value would never be cached.</summary>
+    /// <summary>Records the removal of a tag. A factory that removes one of its own tags does not invalidate itself, or
+    /// its value would never be cached.</summary>
     public static void RecordTagOfCaller(InvalidationHistory history, string tag)
     {
         lock (history.Lock)
@@ -69,12 +66,12 @@ internal sealed class Load(InvalidationHistory history, LoadSource source, strin
         IsFactoryRunning = true;
     }
 
-    /// <returns>Whether an invalidation has overtaken the factory.</returns>
+    /// <returns>Whether the value was invalidated while the factory ran.</returns>
     public bool EndFactory()
     {
         lock (_history.Lock)
         {
-            // The history may forget the key from now on, so the value has to count from here.
+            // The history may forget the key from now on, so later checks must start at the latest number.
             bool isOvertaken = IsOvertaken;
             _number = isOvertaken ? _number : _history.Latest;
             IsFactoryRunning = false;

@@ -48,7 +48,7 @@ public static class NodeGroupsHybridCacheBuilderExtensions
             return;
         }
 
-        // The wrapper has a registration of its own, because a decorator may take the place of the cache's.
+        // The wrapper has its own registration, because a decorator may replace the cache's registration.
         services.AddKeyedSingleton(
             cache, (provider, _) => new Wrapper(() => Wrap(cache, provider, cache.ServiceKey, siblings)));
         Connected connected = new(cache, (provider, _) => provider.GetRequiredKeyedService<Wrapper>(cache).Value);
@@ -76,9 +76,11 @@ public static class NodeGroupsHybridCacheBuilderExtensions
         return wrapper;
     }
 
+    /// <summary>Creates the decorator of one registered HybridCache on first use.</summary>
     private sealed class Wrapper(Func<ClusterHybridCache> create) : Lazy<ClusterHybridCache>(create);
 
-    /// <summary>The registration that replaces that of a cache. Its type shows that the cache is connected.</summary>
+    /// <summary>The service descriptor that replaces a HybridCache's registration. Its type shows that the cache is
+    /// connected to the node.</summary>
     private sealed class Connected(ServiceDescriptor cache, Func<IServiceProvider, object?, object> factory)
         : ServiceDescriptor(typeof(HybridCache), cache.ServiceKey, factory, ServiceLifetime.Singleton);
 }

@@ -1,12 +1,13 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Marks a call of the inner cache as ours, so that its second level discards the writes. HybridCache has no
-/// call that removes a key or a tag from one instance alone.</summary>
+/// <summary>An ambient scope that marks a HybridCache call as a local invalidation, so that its writes to the L2 cache
+/// are discarded. HybridCache has no API to remove a key or tag on one instance only.</summary>
 internal sealed class NoticeScope
 {
     private static readonly AsyncLocal<NoticeScope?> s_current = new();
 
-    /// <summary>Tasks that the call has started inherit the scope, but are the application's.</summary>
+    /// <summary>Tasks that the call started inherit the scope, but must not be affected once the call has
+    /// ended.</summary>
     private volatile bool _hasEnded;
 
     public static NoticeScope? Current => s_current.Value is { _hasEnded: false } scope ? scope : null;

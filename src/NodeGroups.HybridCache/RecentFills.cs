@@ -1,7 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The last writes of fills to the second level. The notice of a change can arrive just after the write of a
-/// fill that the change has outdated. Thread-safe.</summary>
+/// <summary>Remembers HybridCache's recent writes of factory results to the L2 cache. An invalidation can arrive just
+/// after such a write, which is then stale and must be undone. Thread-safe.</summary>
 internal sealed class RecentFills
 {
     private const int GenerationLimit = 1024;
@@ -24,7 +24,8 @@ internal sealed class RecentFills
         }
     }
 
-    /// <summary>Removes and returns the fill of a key that was under way when a change began, if there is one.</summary>
+    /// <summary>Removes and returns a key's write if its factory or the write itself was in flight when a change
+    /// started.</summary>
     public FillWrite? TakeOvertaken(string key, long changed)
     {
         lock (_lock)
@@ -35,7 +36,8 @@ internal sealed class RecentFills
     }
 }
 
-/// <summary>One write of a fill. Times are ticks of UTC.</summary>
+/// <summary>The time span and fingerprint of one write of a factory result to HybridCache's L2 cache. Times are UTC
+/// ticks.</summary>
 internal sealed class FillWrite(long factoryStarted, ReadOnlySpan<byte> entry)
 {
     private readonly (int Length, int Hash) _fingerprint = FingerprintOf(entry);
@@ -47,7 +49,8 @@ internal sealed class FillWrite(long factoryStarted, ReadOnlySpan<byte> entry)
 
     public bool Spans(long time) => factoryStarted < time && (!Ended.IsCompleted || time < _end.Task.Result);
 
-    /// <summary>An entry has its time and random bytes in it, so two writes of one value differ.</summary>
+    /// <summary>Returns whether stored bytes come from this write. An entry contains its time and random bytes, so two
+    /// writes of one value differ.</summary>
     public bool HasWritten(ReadOnlySpan<byte> stored) => FingerprintOf(stored) == _fingerprint;
 
     private static (int Length, int Hash) FingerprintOf(ReadOnlySpan<byte> entry)

@@ -1,7 +1,7 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The caches of one registration in several containers. Those of one host share a node, and a cache skips the
-/// notices of its own node, so they get each other's notices from here. Thread-safe.</summary>
+/// <summary>Forwards invalidations between HybridCaches that different service providers created from one registration.
+/// Such caches can share a node, and a cache ignores gossip from its own node. Thread-safe.</summary>
 internal sealed class SiblingCaches
 {
     private readonly Lock _lock = new();

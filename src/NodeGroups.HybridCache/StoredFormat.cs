@@ -3,12 +3,12 @@ using System.Text;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Reads the little that we need of what HybridCache stores in a second level.</summary>
+/// <summary>Parses the headers of entries and the tag records that HybridCache stores in an L2 cache.</summary>
 internal static class StoredFormat
 {
     private const string TagKeyPrefix = "__MSFT_HCT__";
 
-    /// <summary>A mark, a version, two random bytes and the time of creation.</summary>
+    /// <summary>The size of a marker, a version, two random bytes and the creation time.</summary>
     private const int FixedBytes = 12;
 
     public static bool IsTagKey(string key) => key.StartsWith(TagKeyPrefix, StringComparison.Ordinal);
@@ -20,7 +20,7 @@ internal static class StoredFormat
         ? Math.Clamp(BinaryPrimitives.ReadInt64LittleEndian(stored), 0, DateTimeOffset.MaxValue.UtcTicks)
         : null;
 
-    /// <summary>Returns whether an entry has HybridCache's mark, but a version that we cannot read.</summary>
+    /// <summary>Returns whether an entry has HybridCache's marker, but an unknown version.</summary>
     public static bool HasUnknownVersion(ReadOnlySpan<byte> entry) => entry is [3, not (1 or 2), ..];
 
     /// <returns>The date that HybridCache compares with the removals of tags; null if the entry has an unknown format.</returns>

@@ -2,8 +2,8 @@ using System.Buffers.Binary;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Writes keys and tags as UTF-16 code units. An encoding would change half a surrogate pair, which
-/// HybridCache accepts in a key.</summary>
+/// <summary>Converts between HybridCache keys or tags and invalidations. It uses raw UTF-16 code units, because an
+/// encoding would change an unpaired surrogate, which HybridCache accepts.</summary>
 internal static class TextNotices
 {
     public static Notice Create(NoticeKind kind, string text)
@@ -17,7 +17,7 @@ internal static class TextNotices
         return new Notice(kind, content);
     }
 
-    /// <returns>The key or tag; null if the notice has neither.</returns>
+    /// <returns>The key or tag; null if the invalidation has neither.</returns>
     public static string? Read(Notice notice) =>
         notice.Kind is not (NoticeKind.Key or NoticeKind.Tag) || notice.Content.Length % sizeof(char) != 0
             ? null
