@@ -2,17 +2,18 @@ using ZiggyCreatures.Caching.Fusion;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The keys under which one FusionCache keeps entries, tags and the time of its last clearing.</summary>
+/// <summary>Knows the keys under which one FusionCache stores its entries, its tags and the time of its last
+/// <c>Clear</c>.</summary>
 internal sealed class CacheKeys(FusionCacheOptions options)
 {
     private readonly string _prefix = options.CacheKeyPrefix ?? string.Empty;
     private readonly string _tagPrefix = options.InternalStrings.TagCacheKeyPrefix;
 
-    /// <summary>Gets the key of the tag that removes all entries, also as values for fail-safe.</summary>
+    /// <summary>Gets the key of the tag that removes all entries, including fail-safe values.</summary>
     public string Clear { get; } =
         options.CacheKeyPrefix + options.InternalStrings.TagCacheKeyPrefix + options.InternalStrings.ClearRemoveTag;
 
-    /// <summary>Returns whether a key can be of this cache, in a memory that others use, too.</summary>
+    /// <summary>Returns whether a key in a shared memory cache can belong to this cache.</summary>
     public bool HasPrefix(string key) => key.StartsWith(_prefix, StringComparison.Ordinal);
 
     /// <summary>Returns whether a key is that of a tag, also if the cache's prefix is unknown.</summary>

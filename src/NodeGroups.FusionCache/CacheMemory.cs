@@ -6,7 +6,8 @@ using ZiggyCreatures.Caching.Fusion.Locking;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The memory level of one FusionCache. Nothing here reaches the second level or other instances.</summary>
+/// <summary>Gives direct access to the in-memory (L1) entries of one FusionCache, to expire them without affecting the
+/// L2 cache or other instances.</summary>
 internal sealed class CacheMemory
 {
     private readonly Type _entryType = Type.GetType(FusionInternals.EntryType, throwOnError: true)!;
@@ -34,7 +35,7 @@ internal sealed class CacheMemory
         new[] { subscription.IncomingMessageHandlerAsync?.Target, subscription.ConnectHandler?.Target }
             .FirstOrDefault(static target => target?.GetType().Assembly == typeof(FusionCache).Assembly);
 
-    /// <returns>Null if the subscriber is no FusionCache, or one whose insides have changed.</returns>
+    /// <returns>Null if the subscriber is not a FusionCache, or its internals have changed.</returns>
     public static CacheMemory? Find(BackplaneSubscriptionOptions subscription)
     {
         try
@@ -51,8 +52,7 @@ internal sealed class CacheMemory
     public long TimeOfTag(string key) =>
         FindEntry(key) is { } entry ? FusionInternals.ValueOf<object>(entry) as long? ?? 0 : 0;
 
-    /// <summary>Makes the next read look beyond an entry that is older than a time. It stays as a value for fail-safe.
-    /// </summary>
+    /// <summary>Expires an entry if it is older than a time. It remains as a fail-safe value.</summary>
     public void Expire(string key, long before)
     {
         if (FindEntry(key) is { } entry && FusionInternals.StampOf(entry) < before)
@@ -61,7 +61,8 @@ internal sealed class CacheMemory
         }
     }
 
-    /// <summary>Expires all entries. The times of tags go first, since they judge what is fetched again.</summary>
+    /// <summary>Expires all entries. Tag times go first, because they decide whether refetched entries are
+    /// valid.</summary>
     public void ExpireAll(CacheKeys keys)
     {
         if (_cache.HasDistributedCache)
@@ -74,7 +75,7 @@ internal sealed class CacheMemory
         ExpireAll(key => keys.HasPrefix(key) && !keys.IsTag(key));
     }
 
-    /// <summary>An accessor fails only when it is called, so each is called once.</summary>
+    /// <summary>Calls each unsafe accessor once, because a missing member is detected only by a call.</summary>
     private static CacheMemory Open(FusionCache cache)
     {
         FusionCacheDistributedEntry<long> probe = new();
@@ -91,7 +92,7 @@ internal sealed class CacheMemory
         {
             Expire(key, before: long.MaxValue);
 
-            // With the option, an expired entry hides that of the second level. One without metadata has no fail-safe.
+            // With this option, an expired entry would hide the L2 entry. An entry without metadata has no fail-safe.
             if (_cache.HasDistributedCache && FindEntry(key) is { } entry
                 && (_cache.DefaultEntryOptions.SkipDistributedCacheReadWhenStale
                     || FusionInternals.MetadataOf(entry) is null))

@@ -4,17 +4,20 @@ using ZiggyCreatures.Caching.Fusion.Locking;
 
 namespace NodeGroups.Caching;
 
-/// <summary>When a fill began, and when it was in memory but not yet in the second level, in ticks of UTC.</summary>
+/// <summary>One load of a FusionCache key after a miss (a fill): when it started, and when its value was in memory but
+/// not yet in the L2 cache, in UTC ticks.</summary>
 internal sealed record Fill(string Key, long Began, long Stored);
 
-/// <summary>Tells a fill from a <c>Set</c>, whose messages are alike. Only a fill holds its key's lock, and the method that
-/// releases the lock goes on to publish.</summary>
+/// <summary>Wraps FusionCache's key locks to distinguish a load after a miss (a fill) from an explicit
+/// <c>Set</c>.</summary>
+/// <remarks>Both publish the same backplane message. But only a fill holds its key's lock, and the method that releases
+/// the lock then publishes.</remarks>
 internal sealed class FillWatch(IFusionCacheMemoryLocker locker) : IFusionCacheMemoryLocker
 {
     private readonly AsyncLocal<Fill?> _last = new();
 
-    /// <summary>Gets or sets what to call when a value is in memory, from a factory or the second level, and other
-    /// callers still wait for it.</summary>
+    /// <summary>Gets or sets the callback for when a loaded value is in memory, and other callers are still waiting for
+    /// it.</summary>
     public Action<Fill>? Stored { get; set; }
 
     private static long Now => TimeProvider.System.GetUtcNow().UtcTicks;
@@ -69,5 +72,6 @@ internal sealed class FillWatch(IFusionCacheMemoryLocker locker) : IFusionCacheM
 
     private static HeldLock? Hold(object? inner) => inner is null ? null : new HeldLock(inner, Now);
 
+    /// <summary>One of FusionCache's key locks, with the time at which it was acquired.</summary>
     private sealed record HeldLock(object Inner, long Since);
 }

@@ -6,10 +6,10 @@ using ZiggyCreatures.Caching.Fusion.Locking;
 
 namespace NodeGroups.Caching;
 
-/// <summary>All that we use of FusionCache beyond its public API.</summary>
-/// <remarks>That API gives a backplane neither its cache nor a way to invalidate memory alone: after the message of
-/// <c>Clear</c>, reads delete the older entries of the second level. <see cref="CacheMemory.Find"/> tries each of these
-/// members, so a version without one costs a warning and no entry.</remarks>
+/// <summary>Unsafe accessors for the non-public members of FusionCache that the backplane needs.</summary>
+/// <remarks>The public API gives a backplane neither its cache nor a way to invalidate only memory: after a
+/// <c>Clear</c> message, reads delete older L2 entries too. <see cref="CacheMemory.Find"/> tries each accessor, so an
+/// incompatible version causes a warning and loses no entry.</remarks>
 internal static class FusionInternals
 {
     public const string EntryType = Namespace + "IFusionCacheEntry" + Assembly;

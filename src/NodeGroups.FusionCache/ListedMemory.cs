@@ -2,13 +2,13 @@ using Microsoft.Extensions.Caching.Memory;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Lists the keys of an application's own <see cref="IMemoryCache"/>, which that interface cannot do.
-/// Thread-safe.</summary>
+/// <summary>Wraps a custom <see cref="IMemoryCache"/> and tracks its keys, which the interface cannot list, so that
+/// FusionCache's entries can all be expired. Thread-safe.</summary>
 internal sealed class ListedMemory(IMemoryCache memory) : IMemoryCache
 {
     private readonly Lock _lock = new();
 
-    /// <summary>A key can have several entries, because the end of a replaced one is reported late.</summary>
+    /// <summary>A key can have several entries, because the eviction of a replaced entry is reported late.</summary>
     private readonly Dictionary<object, int> _entryCounts = [];
 
     public object[] Keys

@@ -39,7 +39,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     {
     }
 
-    /// <summary>FusionCache reads the system's clock. Only a stand-in for it has another one.</summary>
+    /// <summary>Takes a clock for test doubles. FusionCache itself always uses the system clock.</summary>
     internal NodeGroupsBackplane(
         CacheContext context,
         NodeGroupsBackplaneOptions? options,
@@ -165,7 +165,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         + "with this version of FusionCache. Update NodeGroups.FusionCache.")]
     private static partial void LogCannotClear(ILogger logger, string cache);
 
-    /// <returns>The notice; null if the message is not to be published.</returns>
+    /// <returns>The invalidation; null if the message is not to be published.</returns>
     private Notice? CreateNotice(BackplaneMessage message)
     {
         ArgumentNullException.ThrowIfNull(message);
@@ -204,5 +204,6 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         }
     }
 
+    /// <summary>The FusionCache that has subscribed to this backplane, and its listener.</summary>
     private sealed record Subscription(SubscribedCache Cache, NoticeListener Listener);
 }

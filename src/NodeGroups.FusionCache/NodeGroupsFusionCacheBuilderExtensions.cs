@@ -38,7 +38,7 @@ public static class NodeGroupsFusionCacheBuilderExtensions
         return builder
             .WithOptions(built =>
             {
-                // Subscribing never blocks here. In the background, it could miss the first notices.
+                // Subscribing never blocks here. In the background, it could miss the first invalidations.
                 built.WaitForInitialBackplaneSubscribe = true;
                 cacheOptions = built;
             })
@@ -56,8 +56,8 @@ public static class NodeGroupsFusionCacheBuilderExtensions
     private static IFusionCache Resolve(IServiceProvider provider, string name) =>
         provider.GetRequiredService<IFusionCacheProvider>().GetCache(name);
 
-    /// <summary>All containers share one cache. If an earlier one has disposed it, it has no backplane, and says so itself at
-    /// its first use.</summary>
+    /// <summary>Checks for a second backplane. All service providers share one cache, so an earlier provider may have
+    /// disposed it. It then has no backplane, and reports the disposal at first use.</summary>
     private static void Check(IFusionCache cache, IFusionCacheBuilder builder)
     {
         if (cache.Backplane is not (null or NodeGroupsBackplane))

@@ -3,17 +3,17 @@ using ZiggyCreatures.Caching.Fusion.Backplane;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Changes a FusionCache through the handlers of its subscription, and makes up for notices that come in the
-/// wrong order or during a factory.</summary>
+/// <summary>Applies received invalidations to a FusionCache, and corrects for those that arrive out of order or during
+/// a <em>fill</em>: the load of a key after a miss.</summary>
 /// <remarks>
-/// <para>It cannot make up for these races with the second level, after which an old value stays until it expires:</para>
+/// These races with the L2 cache remain, and leave a stale value until it expires:
 /// <list type="bullet">
-/// <item>A fill's write reaches the second level after a change, and its instance cannot tell or ends.</item>
-/// <item>A change arrives while <c>TryGet</c> or <c>GetOrDefault</c> reads the second level.</item>
+/// <item>A fill's write reaches the L2 cache after a change, and its instance cannot tell or exits.</item>
+/// <item>A change arrives while <c>TryGet</c> or <c>GetOrDefault</c> reads the L2 cache.</item>
 /// <item>An instance calls <c>Set</c> while its own factory for that key runs.</item>
-/// <item>A tag is removed during a factory in the background, after <c>EagerRefreshThreshold</c> or a timeout.</item>
-/// <item>A key is changed during a factory that writes to the second level with <c>SkipBackplaneNotifications</c>, or
-/// during one that sees so many other keys change that a <see cref="StampTable"/> forgets the key.</item>
+/// <item>A tag is removed during a background factory, after <c>EagerRefreshThreshold</c> or a timeout.</item>
+/// <item>A key changes during a factory that writes to the L2 cache with <c>SkipBackplaneNotifications</c>, or while so
+/// many other keys change that a <see cref="StampTable"/> forgets the key.</item>
 /// </list>
 /// </remarks>
 /// <param name="subscription">The cache's handlers.</param>
@@ -42,26 +42,25 @@ internal sealed class SubscribedCache(
     private readonly StampTable _tags = new();
     private readonly OwnSets _ownSets = new();
 
-    /// <summary>When a key was removed, or set by another instance. A fill that began before is known to be overtaken.
-    /// </summary>
+    /// <summary>When each key was removed, or set by another instance. A fill that started earlier is stale.</summary>
     private readonly StampTable _changes = new();
 
-    /// <summary>When the notice of another instance's write has arrived.</summary>
+    /// <summary>When the invalidation for another instance's write arrived.</summary>
     private readonly StampTable _arrivals = new();
 
-    /// <summary>Memory must not keep a fill that is older. A removal counts from its arrival here, whatever its
-    /// publisher's clock says.</summary>
+    /// <summary>For each key, the time before which fills must not stay in memory. A remote removal counts from its
+    /// arrival, whatever its publisher's clock says.</summary>
     private readonly StampTable _outdated = new();
 
     /// <summary>When this cache has reported that it stored an entry.</summary>
     private readonly StampTable _stores = new();
 
-    /// <summary>Taking back is no change of the data. If it were, instances would take back each other's fills for ever.
-    /// </summary>
+    /// <summary>Set while a stale fill is being undone. That must not count as a change, or instances would undo each
+    /// other's fills forever.</summary>
     private readonly AsyncLocal<bool> _isTakingBack = new();
     private long _cleared;
 
-    /// <summary>Gets a value indicating whether a clearing would leave the second level alone.</summary>
+    /// <summary>Gets whether memory can be cleared without affecting the L2 cache.</summary>
     public bool CanClear { get; } = memory is not null || CacheMemory.SubscriberOf(subscription) is null;
 
     private bool IgnoresOthers => memory is { Options.IgnoreIncomingBackplaneNotifications: true };
@@ -134,7 +133,7 @@ internal sealed class SubscribedCache(
     public bool IsKnownChange(BackplaneMessage message) =>
         memory is not null && memory.Fills.FillOf(message) is null && !_isTakingBack.Value;
 
-    /// <summary>Repeats a notice or a clearing that has come while an older value was on its way into memory.</summary>
+    /// <summary>Reapplies an invalidation or clearing that arrived while an older value was being loaded.</summary>
     public void OnStored(Fill fill)
     {
         long outdated = OutdatedUntil(fill.Key);
@@ -144,10 +143,8 @@ internal sealed class SubscribedCache(
         }
     }
 
-    /// <summary>Records a change that the cache publishes, and invalidates a fill that it has just stored if a
-    /// change has overtaken it.</summary>
-    /// <param name="message">The cache's message.</param>
-    /// <param name="options">The options of the change.</param>
+    /// <summary>Records a change that the cache publishes, and invalidates a just-stored fill if a change has made it
+    /// stale.</summary>
     public async ValueTask OnPublishingAsync(BackplaneMessage message, FusionCacheEntryOptions options)
     {
         (string key, long stamp) = (message.CacheKey!, message.Timestamp);
@@ -172,7 +169,7 @@ internal sealed class SubscribedCache(
 
         long lastWrite = Math.Max(_stores.Raise(key, Now), _arrivals.Get(key));
 
-        // A Set outdates no fill of its own instance, since the factory itself may have called it.
+        // A Set does not make a local fill stale, because the factory itself may have called it.
         if (IsKnownChange(message))
         {
             if (!memory!.Cache.HasDistributedCache && options is { SkipMemoryCacheWrite: false })
@@ -186,7 +183,7 @@ internal sealed class SubscribedCache(
         long outdated = OutdatedUntil(key);
         _outdated.Raise(key, stamp);
 
-        // A write that became known after this one began may be the second level's entry, and must stay.
+        // A write that became known after this write started may be the current L2 entry, and must stay.
         Fill? fill = memory?.Fills.FillOf(message);
         if (fill is not null && _changes.Get(key) > fill.Began && lastWrite < fill.Stored
             && memory!.Cache.HasDistributedCache && options is { SkipDistributedCacheWrite: false })
@@ -237,9 +234,9 @@ internal sealed class SubscribedCache(
             : ValueTask.CompletedTask;
     }
 
-    /// <summary>FusionCache keeps the last time that it was given for a tag, so it must always get the highest. A time
-    /// is repeated to it if an older one has replaced it: that of another instance, or that of a look-up of the tag
-    /// which was under way.</summary>
+    /// <summary>Applies a tag's removal. FusionCache keeps the last time given for a tag, so it must always get the
+    /// highest. The time is delivered again if another instance or a concurrent lookup replaced it with an older
+    /// time.</summary>
     private async ValueTask ApplyTagAsync(BackplaneMessage message, string key, bool isOwn)
     {
         long previous = _tags.Raise(key, message.Timestamp);
@@ -251,7 +248,8 @@ internal sealed class SubscribedCache(
         bool isReplaced = isOwn && previous > 0;
         if (memory is not null && keys.HasPrefix(key))
         {
-            // A look-up holds the lock until it has stored its result. An own time is a moment older than its notice.
+            // A lookup holds the lock until it has stored its result. A local tag time is slightly older than its
+            // invalidation.
             await memory.Cache.GetOrSetAsync(keys.WithoutPrefix(key), 0L, s_lockOnly).ConfigureAwait(false);
             isReplaced = memory.TimeOfTag(key) <= (isOwn ? previous : message.Timestamp - 1);
         }
