@@ -2,13 +2,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Decides which instances of a service get its requests.</summary>
+/// <summary>Decides which instances of a service receive requests through service discovery.</summary>
 internal sealed class EndpointChoice(TimeProvider clock)
 {
     private readonly SpareCapacity<(string Tag, string Scheme)> _capacity = new();
     private readonly long _start = clock.GetTimestamp();
 
-    /// <summary>Leaves out the instances in trouble, as far as the others of their service and scheme can take their requests.</summary>
+    /// <summary>
+    /// Excludes suspect, unhealthy and slow instances, provided that the other instances with the same service and
+    /// scheme can take their requests.
+    /// </summary>
     public MemberEndpoint[] Choose(MemberEndpoint[] offers) =>
         [.. offers.GroupBy(static offer => (offer.Tag, offer.Url.Scheme)).SelectMany(service => Choose(service.Key, [.. service]))];
 

@@ -1,18 +1,18 @@
 namespace NodeGroups.Discovery;
 
-/// <summary>The offers that callers use at one moment.</summary>
-/// <param name="Endpoints">Their endpoints.</param>
-/// <param name="Outdated">Is cancelled when they have changed.</param>
+/// <summary>A snapshot of the endpoints that service discovery gives to callers.</summary>
+/// <param name="Endpoints">The endpoints of all services.</param>
+/// <param name="Outdated">Is cancelled when a newer snapshot exists.</param>
 internal sealed record EndpointListing(MemberEndpoint[] Endpoints, CancellationTokenSource Outdated);
 
 /// <summary>An address at which a member offers a service.</summary>
 /// <param name="Tag">The <see cref="EndpointTag"/> of the service.</param>
 /// <param name="Url">The address.</param>
 /// <param name="Member">The member, which may have further addresses.</param>
-/// <param name="Troubles">What is known against the member.</param>
+/// <param name="Troubles">The reasons to avoid the member.</param>
 internal sealed record MemberEndpoint(string Tag, Uri Url, NodeId Member, MemberTroubles Troubles);
 
-/// <summary>The reasons to leave a member out.</summary>
+/// <summary>The reasons why service discovery may exclude a member's endpoints.</summary>
 [Flags]
 internal enum MemberTroubles
 {

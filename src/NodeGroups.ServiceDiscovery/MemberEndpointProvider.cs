@@ -4,7 +4,7 @@ using Microsoft.Extensions.ServiceDiscovery;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Chooses the endpoints of one service.</summary>
+/// <summary>Supplies .NET's service discovery with the endpoints that members offer for one service.</summary>
 /// <param name="directory">What the members offer.</param>
 /// <param name="query">The names of the service and its endpoint.</param>
 /// <param name="schemes">The schemes that the caller accepts, the preferred one first.</param>
