@@ -1,13 +1,18 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Decides when one client is too far behind. Not thread-safe.</summary>
-/// <remarks>Size alone cannot tell: after a pause of this server, every other releases its queue at once, far faster
-/// than a healthy client reads. So a large backlog is kept while its client reads at a good rate.</remarks>
+/// <summary>Decides when a SignalR client is so far behind that its connection is closed. Not thread-safe.</summary>
+/// <remarks>
+/// The size of the backlog alone is misleading: after a pause of this server, all other servers send their queues at
+/// once, far faster than a healthy client reads. So a backlog above 8 MiB is tolerated, up to a hard limit, while the
+/// client reads 2 MiB every 10 seconds.
+/// </remarks>
 /// <param name="time">The clock.</param>
-/// <param name="heapBytes">The most that the heap can take, of which a backlog gets at most a quarter.</param>
+/// <param name="heapBytes">The heap limit. A backlog may use at most a quarter of it.</param>
 internal sealed class BacklogLimit(TimeProvider time, long heapBytes = long.MaxValue)
 {
-    /// <summary>The backlog that any client may have. It is also what a server queues for a silent one.</summary>
+    /// <summary>
+    /// The backlog that any client may have. A server also queues this much for an unresponsive server.
+    /// </summary>
     public const long FreeBytes = 8 << 20;
 
     private const long BurstBytes = 32 << 20;
@@ -15,7 +20,7 @@ internal sealed class BacklogLimit(TimeProvider time, long heapBytes = long.MaxV
     /// <summary>The least that a client with a larger backlog must read in each period.</summary>
     private const long PeriodBytes = 2 << 20;
 
-    /// <summary>Long, because a socket accepts data in steps of megabytes.</summary>
+    /// <summary>The period is long, because a socket accepts data in steps of megabytes.</summary>
     private static readonly TimeSpan s_period = TimeSpan.FromSeconds(10);
 
     private long _periodStart = time.GetTimestamp();

@@ -3,12 +3,14 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>A serialized message that the queues of many clients share. Immutable.</summary>
+/// <summary>A serialized SignalR message that the queues of many clients share. Immutable.</summary>
 internal sealed class ClientMessage(SerializedMessage[] payloads)
 {
     public SerializedHubMessage Serialized { get; } = new(payloads);
 
-    /// <summary>Gets whether a sender on this server has named the connection, and so waits for the client.</summary>
+    /// <summary>
+    /// Gets whether a sender on this server addressed the connection by ID, and so waits for the write.
+    /// </summary>
     public bool IsDirect { get; init; }
 
     /// <summary>Serializes a message in the protocols of some clients only.</summary>
@@ -26,7 +28,7 @@ internal sealed class ClientMessage(SerializedMessage[] payloads)
         return payloads;
     }
 
-    /// <returns>Its size in a protocol; -1 if its sender lacks that.</returns>
+    /// <returns>The message's size in a protocol; -1 if the sender does not support the protocol.</returns>
     public int SizeIn(string protocol) => SizeIn(payloads, protocol);
 
     private static int SizeIn(SerializedMessage[] payloads, string protocol)

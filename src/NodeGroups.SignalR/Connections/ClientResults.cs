@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The invocations of clients whose results this server waits for. Thread-safe.</summary>
+/// <summary>Tracks the invocations of SignalR client methods whose results this server awaits. Thread-safe.</summary>
 internal sealed class ClientResults
 {
     private const int Limit = 100_000;
@@ -47,8 +47,10 @@ internal sealed class ClientResults
         }
     }
 
-    /// <summary>Waits for the completion of an invocation on another server. SignalR's specification also lets the
-    /// caller's own server be given it.</summary>
+    /// <summary>
+    /// Waits for the result of a client on another server. The invocation is registered here too, because SignalR's
+    /// specification allows the completion to be passed to the caller's server.
+    /// </summary>
     /// <param name="call">The invocation.</param>
     /// <param name="resultType">The type of its result.</param>
     /// <param name="askAsync">Gets the completion from the client's server.</param>
@@ -77,8 +79,8 @@ internal sealed class ClientResults
 
     public Type? FindReturnType(string invocationId) => Find(invocationId)?.ResultType;
 
-    /// <summary>Takes a client's completion. One that comes late is ignored.</summary>
-    /// <exception cref="InvalidOperationException">Another connection was asked.</exception>
+    /// <summary>Records a client's completion. A late completion is ignored.</summary>
+    /// <exception cref="InvalidOperationException">The invocation was sent to another connection.</exception>
     public void Complete(string connectionId, CompletionMessage completion)
     {
         if (completion.InvocationId is { } id && Find(id) is { } invocation)
@@ -98,7 +100,9 @@ internal sealed class ClientResults
         }
     }
 
-    /// <summary>Ends the invocations of a server that was lost. If it returns, it is told so.</summary>
+    /// <summary>
+    /// Fails the invocations that a lost server requested. If the server returns, it receives the errors.
+    /// </summary>
     public void CancelAll(Member caller)
     {
         lock (_lock)

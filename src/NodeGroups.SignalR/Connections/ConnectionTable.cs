@@ -1,6 +1,9 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>The clients of this server, by their keys. Only this server knows their groups. Thread-safe.</summary>
+/// <summary>
+/// Indexes this server's SignalR connections by route key: connection ID, user or group. Other servers do not know the
+/// groups of these connections. Thread-safe.
+/// </summary>
 internal sealed class ConnectionTable
 {
     private readonly Lock _lock = new();
@@ -18,7 +21,7 @@ internal sealed class ConnectionTable
 
     public LocalConnection? FindById(string connectionId) => Find(RouteKey.Connection(connectionId)).FirstOrDefault();
 
-    /// <summary>Divides the keys of connections into the connections of this server and the other keys.</summary>
+    /// <summary>Splits connection keys into the connections found on this server and the remaining keys.</summary>
     public (LocalConnection[] Found, RouteKey[] Others) Resolve(RouteKey[] keys)
     {
         if (keys is [var only])
@@ -55,7 +58,7 @@ internal sealed class ConnectionTable
         }
     }
 
-    /// <summary>Adds a key to a connection, unless that has ended.</summary>
+    /// <summary>Adds a key to a connection, unless the connection has ended.</summary>
     public void Join(LocalConnection connection, RouteKey key)
     {
         lock (_lock)
@@ -110,7 +113,9 @@ internal sealed class ConnectionTable
         }
     }
 
-    /// <summary>The connections of one key. Sends share an array, which is made again only after a change.</summary>
+    /// <summary>
+    /// The connections of one route key. Sends share one array, which is rebuilt only after a change.
+    /// </summary>
     private sealed class Audience
     {
         private readonly HashSet<LocalConnection> _connections = [];
@@ -124,7 +129,7 @@ internal sealed class ConnectionTable
             _array = null;
         }
 
-        /// <returns>The number of those left.</returns>
+        /// <returns>The number of remaining connections.</returns>
         public int Remove(LocalConnection connection)
         {
             _connections.Remove(connection);

@@ -1,10 +1,14 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Lets senders wait until a connection has written their messages, unless its client has stopped reading.
-/// Thread-safe.</summary>
+/// <summary>
+/// Lets senders wait until their messages are written to a SignalR connection, unless the client has stopped reading.
+/// Thread-safe.
+/// </summary>
 internal sealed class WaitingSenders(TimeProvider time)
 {
-    /// <summary>A last resort: SignalR's <c>TransportSendTimeout</c> ends a client that does not read.</summary>
+    /// <summary>
+    /// A last resort. Normally, SignalR's <c>TransportSendTimeout</c> disconnects a client that does not read.
+    /// </summary>
     private static readonly TimeSpan s_stallLimit = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -41,7 +45,7 @@ internal sealed class WaitingSenders(TimeProvider time)
         }
     }
 
-    /// <summary>Lets no sender wait until the next message has been written.</summary>
+    /// <summary>Releases all senders. New senders do not wait until another message has been written.</summary>
     public void GiveUp()
     {
         lock (_lock)

@@ -1,6 +1,6 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Why a hub dropped a message, as the metric says it.</summary>
+/// <summary>The values of the reason tag in the metric for dropped SignalR messages.</summary>
 internal static class HubDropReasons
 {
     /// <summary>A client was too far behind, so its connection was closed.</summary>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The metrics and log lines of one hub. Thread-safe.</summary>
+/// <summary>The metrics and log entries of one SignalR hub. Thread-safe.</summary>
 /// <param name="hub">The hub's name.</param>
 /// <param name="node">The node, which has started before anything is reported.</param>
 /// <param name="logger">The log.</param>
@@ -81,7 +81,7 @@ internal sealed partial class HubReport(string hub, INode node, ILogger logger, 
         LogSlowClient(logger, connectionId, hub, dropped);
     }
 
-    /// <summary>Never throws, as the connection's later messages wait for the caller.</summary>
+    /// <summary>Never throws, because the caller still has to write the connection's later messages.</summary>
     public void OnWriteFailed(string connectionId, Exception exception)
     {
         try

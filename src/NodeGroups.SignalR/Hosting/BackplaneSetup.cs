@@ -7,8 +7,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>What all hubs take from the container. As a hosted service, it makes the host check the registrations even
-/// if no hub is used at the start.</summary>
+/// <summary>
+/// The services that the backplanes of all SignalR hubs need. It is a hosted service so that a wrong registration fails
+/// at startup, even if no hub is used yet.
+/// </summary>
 internal sealed class BackplaneSetup : IHostedService
 {
     /// <exception cref="InvalidOperationException">There is no node, or a second backplane.</exception>
@@ -36,7 +38,7 @@ internal sealed class BackplaneSetup : IHostedService
 
     public ILogger Logger { get; }
 
-    /// <summary>Gets the meter; null in a container without metrics.</summary>
+    /// <summary>Gets the meter; null if the application has not registered metrics.</summary>
     public Meter? Meter { get; }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -3,7 +3,9 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>One container's use of a hub's backplane.</summary>
+/// <summary>
+/// A service provider's reference to the shared backplane of a SignalR hub. Disposal releases the reference.
+/// </summary>
 internal sealed class HubBackplane<THub> : IAsyncDisposable, IDisposable
     where THub : Hub
 {
@@ -20,7 +22,7 @@ internal sealed class HubBackplane<THub> : IAsyncDisposable, IDisposable
         HubProtocols protocols = new(resolver, hubOptions.Value.SupportedProtocols ?? allOptions.Value.SupportedProtocols);
         _shared = shared;
 
-        // Unlike FullName, this has no versions of assemblies in the name of a generic hub.
+        // Unlike FullName, ToString puts no assembly versions into the name of a generic hub.
         Value = shared.Acquire(setup, typeof(THub).ToString(), protocols);
     }
 
@@ -28,7 +30,9 @@ internal sealed class HubBackplane<THub> : IAsyncDisposable, IDisposable
 
     public ValueTask DisposeAsync() => new(ReleaseAsync());
 
-    /// <summary>Closes in the background, for a container that is not disposed asynchronously.</summary>
+    /// <summary>
+    /// Releases the backplane in the background, for a service provider that is disposed synchronously.
+    /// </summary>
     public void Dispose() => _ = ReleaseAsync();
 
     private Task ReleaseAsync() => Interlocked.Exchange(ref _isDisposed, 1) == 0 ? _shared.ReleaseAsync(Value) : Task.CompletedTask;

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The container's <see cref="IHubPresence{THub}"/>.</summary>
+/// <summary>Implements <see cref="IHubPresence{THub}"/> by forwarding to the hub's backplane.</summary>
 internal sealed class HubPresenceService<THub>(HubBackplane<THub> backplane) : IHubPresence<THub>
     where THub : Hub
 {

@@ -8,8 +8,11 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>SignalR's own handler of connections, which also makes this node a server of the hub. <c>MapHub</c> creates
-/// the handler, and <c>IHubContext</c> does not, so this tells a server from a worker before a client comes.</summary>
+/// <summary>Extends SignalR's connection handler to announce that this node accepts clients of the hub.</summary>
+/// <remarks>
+/// <c>MapHub</c> creates the handler, and <c>IHubContext</c> does not. That distinguishes a server from a worker, which
+/// only sends, before the first client connects.
+/// </remarks>
 internal sealed class MappedHubHandler<
     [DynamicallyAccessedMembers(
         DynamicallyAccessedMemberTypes.PublicConstructors | DynamicallyAccessedMemberTypes.PublicMethods)] THub>
@@ -36,7 +39,9 @@ internal sealed class MappedHubHandler<
         lifetime?.ApplicationStopping.Register(() => _isClosed = true);
     }
 
-    /// <summary>Fails the handshake of a client that reconnects in the moment before the web server closes its port. SignalR closes
-    /// its connections only once, so the web server would wait for this one until the host's time is over.</summary>
+    /// <summary>
+    /// Fails the handshake of a client that reconnects just before the web server closes its port. SignalR closes its
+    /// connections only once, so this connection would delay shutdown until the host's timeout.
+    /// </summary>
     public override Task OnConnectedAsync(ConnectionContext connection) => _isClosed ? Task.CompletedTask : base.OnConnectedAsync(connection);
 }

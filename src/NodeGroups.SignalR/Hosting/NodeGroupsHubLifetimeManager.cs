@@ -4,8 +4,10 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The backplane as SignalR sees it. It checks the arguments, and hands each call to the part for
-/// it.</summary>
+/// <summary>
+/// The entry point through which SignalR uses the backplane. It checks the arguments of each call, and forwards the
+/// call to a component of <see cref="Backplane"/>.
+/// </summary>
 internal sealed class NodeGroupsHubLifetimeManager<THub>(HubBackplane<THub> backplane) : HubLifetimeManager<THub>
     where THub : Hub
 {
@@ -42,7 +44,8 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(HubBackplane<THub> back
     {
         Task sending = SendAsync([RouteKey.Connection(connectionId)], [], methodName, args, cancellationToken);
 
-        // SignalR writes such a message too, and then throws. That is what ends a loop of sends to the caller.
+        // SignalR itself also writes the message and then throws. The exception ends a hub's loop of sends to its
+        // caller.
         return cancellationToken.IsCancellationRequested && _backplane.Router.IsOpenHere(connectionId)
             ? Task.FromCanceled(cancellationToken)
             : sending;
@@ -112,12 +115,16 @@ internal sealed class NodeGroupsHubLifetimeManager<THub>(HubBackplane<THub> back
     public override bool TryGetReturnType(string invocationId, [NotNullWhen(true)] out Type? type) =>
         (type = _backplane.Results.FindReturnType(invocationId)) is not null;
 
-    /// <summary>Null names no client, as with Redis: a caller without a connection, or a missing user.</summary>
+    /// <summary>
+    /// Copies names without nulls. As with Redis, null (a caller without a connection, or a missing user) addresses no
+    /// client.
+    /// </summary>
     private static string[] Copy(IReadOnlyList<string?>? names) => names is null ? [] : [.. names.OfType<string>()];
 
-    /// <summary>Lets a token end only the waiting, so that a call takes effect on all servers alike. One that is
-    /// cancelled already is ignored, as with Redis: in <c>OnDisconnectedAsync</c>, the connection's token always
-    /// is.</summary>
+    /// <summary>
+    /// Lets a token cancel only the wait, so that a call takes effect on all servers alike. As with Redis, a token that
+    /// is already cancelled is ignored, because the connection's token always is in <c>OnDisconnectedAsync</c>.
+    /// </summary>
     private static Task WaitAsync(Task call, CancellationToken cancellationToken) =>
         cancellationToken.IsCancellationRequested ? call : call.WaitAsync(cancellationToken);
 

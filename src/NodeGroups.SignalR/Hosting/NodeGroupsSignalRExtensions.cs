@@ -32,7 +32,7 @@ public static class NodeGroupsSignalRExtensions
         services.AddSingleton(typeof(HubLifetimeManager<>), typeof(NodeGroupsHubLifetimeManager<>));
         services.TryAddSingleton(typeof(IHubPresence<>), typeof(HubPresenceService<>));
 
-        // An application's own handler stays. Its node then becomes a server with its first connection.
+        // An application's own handler is kept. The node then becomes a server at its first connection.
         Type handler = typeof(HubConnectionHandler<>);
         if (services.All(service => service.ServiceType != handler || service.ImplementationType == handler))
         {

@@ -3,15 +3,17 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>Keeps a stopping node until the running methods of its hubs have returned. SignalR closes their connections
-/// without waiting for them, so the web server does not wait either. Thread-safe.</summary>
+/// <summary>
+/// Delays the node's shutdown until running SignalR hub methods have returned. SignalR closes its connections without
+/// waiting for these methods, so the web server does not wait either. Thread-safe.
+/// </summary>
 internal sealed class RunningHubMethods(INode node) : IHubFilter
 {
     private static readonly RpcMethod<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> s_finish = RpcMethod.CreateBytes("signalr.finish-hub-methods");
 
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The running methods, and one more until the stop.</summary>
+    /// <summary>The number of running methods, plus one until shutdown starts.</summary>
     private int _count = 1;
     private bool _awaitsStop;
 
@@ -34,7 +36,10 @@ internal sealed class RunningHubMethods(INode node) : IHubFilter
         }
     }
 
-    /// <summary>Waits in a handler, because a wait here would postpone the hand-over of values and sessions.</summary>
+    /// <summary>
+    /// Starts a local handler that waits for the hub methods, because the node waits for its handlers later in the
+    /// shutdown. Waiting here would delay the handover of values and sessions.
+    /// </summary>
     private async Task OnStoppingAsync(INode? stopping, CancellationToken cancellationToken)
     {
         Release();
@@ -51,7 +56,9 @@ internal sealed class RunningHubMethods(INode node) : IHubFilter
         await stopping.Local.GossipCallAsync(s_finish, default, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Counts a method until SignalR disposes of its scope. A method that returns a stream runs until then.</summary>
+    /// <summary>
+    /// Counts a hub method as running until SignalR disposes its scope, which also covers a returned stream.
+    /// </summary>
     internal sealed class Run : IDisposable
     {
         private readonly RunningHubMethods _methods;

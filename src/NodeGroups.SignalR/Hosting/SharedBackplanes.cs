@@ -1,7 +1,9 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>The backplanes of all containers that are built from one collection of services. Those of one host share a
-/// node, which can have only one channel for each hub. Thread-safe.</summary>
+/// <summary>
+/// Shares one reference-counted backplane per node and SignalR hub among the service providers that are built from one
+/// service collection. A node can have only one channel for each hub. Thread-safe.
+/// </summary>
 internal sealed class SharedBackplanes
 {
     private readonly Lock _lock = new();
@@ -15,7 +17,7 @@ internal sealed class SharedBackplanes
             Entry? entry = _entries.FindLast(one => one.Hub == hub && one.Node.Equals(setup.Node));
             if (entry is { Closed: null })
             {
-                // A later container has all registrations of an earlier one, and perhaps a further protocol.
+                // A later service provider has all registrations of an earlier one, and perhaps a further protocol.
                 entry.Backplane.Protocols.ReplaceBy(protocols);
             }
             else
@@ -29,7 +31,7 @@ internal sealed class SharedBackplanes
         }
     }
 
-    /// <summary>Closes a backplane with its last container.</summary>
+    /// <summary>Closes a backplane when its last service provider releases it.</summary>
     public Task ReleaseAsync(Backplane backplane)
     {
         lock (_lock)

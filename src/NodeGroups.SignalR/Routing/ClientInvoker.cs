@@ -4,7 +4,7 @@ using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>Invokes a method of a client on any server, and returns its result. Thread-safe.</summary>
+/// <summary>Invokes a method of a SignalR client on any server, and returns its result. Thread-safe.</summary>
 /// <remarks>The types and texts of the exceptions are those that SignalR specifies for a backplane.</remarks>
 internal sealed class ClientInvoker(
     ConnectionTable connections,
@@ -53,7 +53,9 @@ internal sealed class ClientInvoker(
         };
     }
 
-    /// <summary>Invokes a client for another server, which reads the result: only it knows the type.</summary>
+    /// <summary>
+    /// Invokes a client for another server. The result stays serialized, because only that server knows its type.
+    /// </summary>
     public async Task ServeAsync(Member caller, long requestId, ClientCall call)
     {
         Answer answer = new(requestId, IsFound: true);
@@ -96,7 +98,7 @@ internal sealed class ClientInvoker(
     {
         INodeChannel open = channel.Current!;
 
-        // A failed server is not asked: it would invoke its client when it returns, long after this call has thrown.
+        // Skip failed servers. Such a server would invoke its client on its return, long after this call has thrown.
         ILookup<bool, Member> byFailure = serverList.In(open).ToLookup(channel.HasFailed);
         Member[] servers = [.. byFailure[false]];
         try

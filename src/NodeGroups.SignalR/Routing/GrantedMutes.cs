@@ -1,24 +1,35 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Mutes the senders of keys for which this server has no connection, and ends the mutes when it gets one.
-/// Thread-safe.</summary>
-/// <remarks>Servers send to all unless they are muted. If they announced their keys instead, every connect and join
-/// would wait for all servers. This way it waits only for those that have used the key in the last seconds.</remarks>
+/// <summary>
+/// Asks other SignalR servers to stop sending messages for a group, user or connection that has no client here. Such a
+/// request is a <em>mute</em>. It is lifted when a matching client appears. Thread-safe.
+/// </summary>
+/// <remarks>
+/// A server sends each message to all servers that have not muted its key. If servers announced their keys instead,
+/// every connect and group join would wait for all servers. With mutes, it waits only for the servers that have used
+/// the key in the last few seconds.
+/// </remarks>
 internal sealed class GrantedMutes(
     ConnectionTable connections, HubChannel channel, ServerRequests requests, TimeProvider time)
 {
     /// <summary>The longest name that is muted, which bounds the memory of the tables.</summary>
     public const int NameLimit = 256;
 
-    /// <summary>A record outlasts its mute, in case the sender's clock is slower.</summary>
+    /// <summary>
+    /// How long this server assumes that a mute lasts: a tenth longer, in case the sender's clock is slower.
+    /// </summary>
     private const long RecordMilliseconds = ReceivedMutes.Milliseconds * 11 / 10;
 
-    /// <summary>How much longer a record is kept: until its sender has used the key again, or has swept its expired
-    /// mute away. Without an unmute, it would take a new client's messages for expendable.</summary>
+    /// <summary>
+    /// How long the record of an expired mute is kept: until the sender has used the key again or has removed the mute.
+    /// Without an unmute, the sender would treat a new client's messages as expendable.
+    /// </summary>
     private const long ExpiredMilliseconds = 3000;
 
-    /// <summary>Makes the check for connections, the record and the note one step. So an unmute follows its mute in the
-    /// channel, and no join misses a record.</summary>
+    /// <summary>
+    /// Makes it atomic to check for connections, record a mute and send it. An unmute therefore follows its mute in the
+    /// channel, and no join misses a record.
+    /// </summary>
     private readonly Lock _lock = new();
     private readonly LeaseTable<Grant> _grants = new(time, static grant => grant.End + ExpiredMilliseconds);
     private readonly RepeatFilter _repeats = new(ReceivedMutes.Milliseconds);
@@ -36,7 +47,8 @@ internal sealed class GrantedMutes(
             long now = _grants.Now;
             Grant? earlier = Find(key, sender.Id);
 
-            // Messages that were on their way need no further mute. Most keys are used once, and need none at all.
+            // Messages that were already in flight need no further mute. Most keys are used only once, so a key is
+            // muted only at its second message.
             bool isNeeded = earlier is { Lifting: null }
                 ? stamp - earlier.Stamp >= ReceivedMutes.Milliseconds
                 : _repeats.IsRepeated(sender.Id, key, now);
@@ -48,7 +60,9 @@ internal sealed class GrantedMutes(
         }
     }
 
-    /// <summary>Waits until no server skips this one for a key. Call it after the key has got its connection.</summary>
+    /// <summary>
+    /// Lifts the mutes of a key, and waits until no server skips this server. Add the connection first.
+    /// </summary>
     public Task LiftAsync(RouteKey key)
     {
         lock (_lock)
@@ -72,7 +86,7 @@ internal sealed class GrantedMutes(
             .AskAsync(grant.Sender, new Unmute(key), TimeLeft(grant), CancellationToken.None)
             .ConfigureAwait(false) is not { IsFound: true })
         {
-            // A sender that is lost to this server may still run, and skip it.
+            // The sender did not acknowledge, but may still be running. Wait until its mute has expired.
             await Task.Delay(TimeLeft(grant), time).ConfigureAwait(false);
         }
     }

@@ -3,8 +3,10 @@ using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>Gives connections their keys and takes them away. When a change has returned, it holds for every later send
-/// of any server. Thread-safe.</summary>
+/// <summary>
+/// Registers SignalR connections, and adds them to groups or removes them. Once a change has completed, it applies to
+/// every later send on any server. Thread-safe.
+/// </summary>
 internal sealed class GroupChanges(
     ConnectionTable connections,
     GrantedMutes grants,
@@ -24,12 +26,12 @@ internal sealed class GroupChanges(
             ? [RouteKey.All, RouteKey.Connection(connection.Id), RouteKey.User(connection.UserId)]
             : [RouteKey.All, RouteKey.Connection(connection.Id)];
 
-        // Before any waiting, because the client's handshake has succeeded, and it expects broadcasts.
+        // Register the connection before any wait, because the client already expects broadcasts.
         connections.Add(connection, keys);
         await Task.WhenAll([role.BecomeServerAsync(), .. keys.Select(grants.LiftAsync)]).ConfigureAwait(false);
         try
         {
-            // Before that, not all servers send here.
+            // Until the channel is open, not all servers send to this server.
             await channel.GetAsync(context.ConnectionAborted).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (context.ConnectionAborted.IsCancellationRequested)
@@ -47,7 +49,9 @@ internal sealed class GroupChanges(
         }
     }
 
-    /// <summary>Changes the groups of a connection on whichever server has it. If none has, nothing happens.</summary>
+    /// <summary>
+    /// Changes the groups of a connection on the server that has it. An unknown connection is ignored.
+    /// </summary>
     /// <exception cref="TimeoutException">A server that may have the connection has not answered.</exception>
     public async Task ChangeAsync(GroupChange change)
     {
@@ -59,7 +63,7 @@ internal sealed class GroupChanges(
 
         INodeChannel open = await channel.GetAsync(CancellationToken.None).ConfigureAwait(false);
 
-        // A failed server may only be cut off. It gets the change when it returns, unless its queue has overflowed.
+        // A failed server may only be partitioned. It gets the change when it returns, unless its queue has overflowed.
         (Answer? found, List<Member> silent) = await requests
             .SearchAsync(servers.In(open), change, s_searchLimit, CancellationToken.None).ConfigureAwait(false);
         if (found is null && silent.Find(one => servers.Contains(open, one)) is { } server)

@@ -1,6 +1,8 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Entries for a key and a server that end by themselves. Thread-safe.</summary>
+/// <summary>
+/// A table of expiring entries by route key and server, which stores the mutes of the SignalR backplane. Thread-safe.
+/// </summary>
 /// <typeparam name="T">The entries.</typeparam>
 /// <param name="time">The clock.</param>
 /// <param name="endOf">Returns when an entry ends, in the time of <see cref="Now"/>.</param>
@@ -22,7 +24,7 @@ internal sealed class LeaseTable<T>(TimeProvider time, Func<T, long> endOf)
     /// <summary>Gets the milliseconds since this table was created.</summary>
     public long Now => (long)time.GetElapsedTime(_created).TotalMilliseconds;
 
-    /// <summary>Returns the entries of a key, among them some that have just ended.</summary>
+    /// <summary>Returns the entries of a key, including expired entries that have not been removed yet.</summary>
     public (NodeId Server, T Entry)[] Find(RouteKey key)
     {
         lock (_lock)

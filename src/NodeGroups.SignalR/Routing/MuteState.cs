@@ -1,12 +1,16 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>What a server has reported about the keys of a message.</summary>
+/// <summary>
+/// Whether a SignalR server has asked not to be sent messages for (has muted) all route keys of a message.
+/// </summary>
 internal enum MuteState
 {
     None,
 
-    /// <summary>It has not renewed its mute, as a silent or slow server cannot. It may have a client by now, so it gets
-    /// the message, but not at the cost of others.</summary>
+    /// <summary>
+    /// The server has not renewed its mute, perhaps because it is slow or unresponsive. It may have a client by now, so
+    /// it gets the message, but marked as expendable, so that other messages do not suffer.
+    /// </summary>
     Expired,
 
     Holds,

@@ -2,7 +2,10 @@ using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>Asks all servers for the connections of a key, and answers them. Thread-safe.</summary>
+/// <summary>
+/// Implements <see cref="IHubPresence{THub}"/> queries: collects the connections of a hub, user or group from all
+/// servers, and answers their queries. Thread-safe.
+/// </summary>
 internal sealed class PresenceSearch(
     ConnectionTable connections, HubChannel channel, ServerList serverList, ServerRequests requests)
 {
@@ -29,7 +32,7 @@ internal sealed class PresenceSearch(
             }
             else if (remaining.Contains(server.Id))
             {
-                // Not one that has left meanwhile: its connections have ended.
+                // A server that has left meanwhile is omitted, because its connections have ended.
                 unanswered.Add(server);
             }
         }

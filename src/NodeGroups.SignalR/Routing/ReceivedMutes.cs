@@ -1,8 +1,13 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>The keys for which other servers want no messages from this one. Thread-safe.</summary>
-/// <remarks>A mute runs from the stamp of this server's own message, by its own clock. So it ends before the other
-/// server forgets it, however late it arrives. Forgetting one costs only traffic.</remarks>
+/// <summary>
+/// Remembers the groups, users and connections for which other SignalR servers have no client, and so want no messages.
+/// Each such <em>mute</em> is a lease of 2 seconds. Thread-safe.
+/// </summary>
+/// <remarks>
+/// The lease starts at the timestamp of the message that caused it, by this server's clock. However late a mute
+/// arrives, it therefore expires before the other server forgets it. Forgetting a mute here costs only traffic.
+/// </remarks>
 internal sealed class ReceivedMutes(TimeProvider time)
 {
     public const long Milliseconds = 2000;
@@ -14,7 +19,7 @@ internal sealed class ReceivedMutes(TimeProvider time)
     private readonly LeaseTable<Entry> _mutes =
         new(time, static mute => Math.Min(mute.LastUse + Milliseconds, mute.Arrival + MemoryMilliseconds));
 
-    /// <summary>Gets the stamp for a message.</summary>
+    /// <summary>Gets the timestamp for an outgoing message.</summary>
     public long Now => _mutes.Now;
 
     public void Add(Member server, Mute mute)

@@ -1,7 +1,9 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Guesses whether a sender has used a key shortly before, in a fixed amount of memory. Not
-/// thread-safe.</summary>
+/// <summary>
+/// Estimates, in fixed memory, whether a SignalR server has recently sent to the same route key. Only a repeated key is
+/// worth muting. Not thread-safe.
+/// </summary>
 /// <param name="window">The milliseconds within which a use counts as a repetition.</param>
 internal sealed class RepeatFilter(long window)
 {

@@ -2,14 +2,16 @@ using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The channel of a hub. SignalR creates a hub's backplane before the node starts, so this keeps early sends
-/// in their order until the channel is open. They start the node, because the host may be waiting for them.
-/// Thread-safe.</summary>
+/// <summary>The channel through which a SignalR hub exchanges packets with other servers. Thread-safe.</summary>
+/// <remarks>
+/// SignalR creates a backplane before the node starts, so early sends are queued in order until the channel is open. An
+/// early send also starts the node, because the host's startup may be waiting for the send.
+/// </remarks>
 /// <param name="node">The node.</param>
 /// <param name="hub">The hub's name.</param>
 internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
 {
-    /// <summary>Senders wait for a server that is a moment behind a burst. A slower one falls behind alone.</summary>
+    /// <summary>Senders wait for a server that lags briefly after a burst, but not for a slower server.</summary>
     private static readonly NodeChannelOptions s_options = new() { LagLimit = TimeSpan.FromSeconds(1) };
 
     private readonly Lock _lock = new();
@@ -18,7 +20,7 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<Action> _early = [];
 
-    /// <summary>The channel, or why it could not be opened; null before that.</summary>
+    /// <summary>The completed attempt to open the channel, whether it succeeded or failed; null until then.</summary>
     private Task<INodeChannel>? _opening;
     private volatile INodeChannel? _open;
 
@@ -35,14 +37,16 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
     }
 
     /// <summary>Opens the channel in the background, when the node has started.</summary>
-    /// <param name="receiver">Receives the notes of other servers.</param>
+    /// <param name="receiver">Receives the packets of other servers.</param>
     /// <param name="onOpen">Runs before the early sends.</param>
     /// <param name="earlierClosed">Completes when the node has no earlier channel of the hub.</param>
     public void Open(IChannelReceiver receiver, Action<INodeChannel> onOpen, Task earlierClosed) =>
         _ = OpenAsync(receiver, onOpen, earlierClosed);
 
-    /// <summary>Runs an action when the channel is open, after those that were given earlier. If the node's start fails,
-    /// this throws its exception, and the action never runs.</summary>
+    /// <summary>
+    /// Runs an action when the channel is open, in the order of the calls. If the node fails to start, this method
+    /// throws that exception, and the action never runs.
+    /// </summary>
     /// <exception cref="ObjectDisposedException">The node has stopped before that.</exception>
     public Task UseAsync(Func<INodeChannel, Task> action)
     {
@@ -91,17 +95,17 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
             ?? await _opening!.ConfigureAwait(false);
     }
 
-    /// <summary>Returns whether a node was declared dead in the last minute, and may only be cut off.</summary>
+    /// <summary>Returns whether a node was declared dead in the last minute, and may only be partitioned.</summary>
     public bool HasFailed(Member server) => _open is { } open && open.Members.All(member => member.Id != server.Id)
         && open.Recipients.Any(recipient => recipient.Id == server.Id) && !node.All.View.Contains(server.Id);
 
-    /// <summary>Queues a note in its order, without waiting for room.</summary>
-    /// <exception cref="ArgumentException">The note is too large.</exception>
+    /// <summary>Queues a packet in order, without waiting for space.</summary>
+    /// <exception cref="ArgumentException">The packet is too large.</exception>
     public void Post(Member server, Note note) => _ = PostAsync(server, note);
 
-    /// <summary>Queues a note in its order.</summary>
+    /// <summary>Queues a packet in order.</summary>
     /// <returns>False if the node lacks the channel, has left or failed long ago, or if this channel has closed.</returns>
-    /// <exception cref="ArgumentException">The note is too large.</exception>
+    /// <exception cref="ArgumentException">The packet is too large.</exception>
     public Task<bool> PostAsync(Member server, Note note) => PostAsync(server, NoteWriter.Write(note));
 
     /// <summary>Runs an action if the node stops before this is disposed. The receiver is not notified of that.</summary>
@@ -131,7 +135,7 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
 
     private async Task<bool> PostAsync(Member server, byte[] note)
     {
-        // If the channel has closed, the server learns that from the channel, and expects no more notes.
+        // If the channel has closed, the server learns that from the channel, and expects no more packets.
         bool isQueued = false;
         await UseAsync(async channel => isQueued = await channel.SendAsync(server, note).ConfigureAwait(false))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -2,15 +2,17 @@ using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>Notifies the other nodes whether this one is a <em>worker</em>, which only sends. It is one until it maps
-/// the hub or gets a connection, and a server from then on. Thread-safe.</summary>
+/// <summary>
+/// Announces to other nodes whether this node is a SignalR <em>server</em>, which accepts clients, or a
+/// <em>worker</em>, which only sends. A node is a worker until it maps the hub or gets a connection. Thread-safe.
+/// </summary>
 internal sealed class OwnRole(ServerRequests requests, HubReport report)
 {
     private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(3);
     private static readonly byte[] s_worker = NoteWriter.Write(Mute.Everything);
     private static readonly byte[] s_server = NoteWriter.Write(new Request(0, Unmute.Everything));
 
-    /// <summary>Ensures that no worker's report follows the server's in the channel.</summary>
+    /// <summary>Ensures that the role "worker" is never sent after the role "server".</summary>
     private readonly Lock _lock = new();
     private readonly HashSet<NodeId> _notified = [];
     private INodeChannel? _channel;
@@ -18,7 +20,9 @@ internal sealed class OwnRole(ServerRequests requests, HubReport report)
     /// <summary>Completes when the others know that this is a server; null while it is a worker.</summary>
     private volatile Task? _becomingServer;
 
-    /// <summary>Reports the role to all nodes. A server does so too, because that makes the workers answer.</summary>
+    /// <summary>
+    /// Announces the role to all nodes. A server does so too, because workers then reply with their role.
+    /// </summary>
     public void Announce(INodeChannel channel)
     {
         lock (_lock)
@@ -31,7 +35,7 @@ internal sealed class OwnRole(ServerRequests requests, HubReport report)
         }
     }
 
-    /// <summary>Lets a worker notify a node that it has not notified yet.</summary>
+    /// <summary>If this node is a worker, announces that to a sender that has not been notified yet.</summary>
     public void OnMessageFrom(Member node)
     {
         if (_becomingServer is not null)
@@ -74,7 +78,7 @@ internal sealed class OwnRole(ServerRequests requests, HubReport report)
         }
         catch (ObjectDisposedException)
         {
-            // The node learns from the channel that this one has closed it.
+            // The other node learns from the channel that it was closed.
         }
     }
 

@@ -2,8 +2,10 @@ using NodeGroups.Channels;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The other nodes that may have clients of the hub: all, except those that have reported to be workers.
-/// Nodes of 0.1.1443 or older never report that. Thread-safe.</summary>
+/// <summary>
+/// Lists the other nodes that may have clients of a SignalR hub: all nodes except the workers, which have announced
+/// that they only send. Nodes of 0.1.1443 or older never announce that. Thread-safe.
+/// </summary>
 internal sealed class ServerList
 {
     private readonly Lock _lock = new();
@@ -12,7 +14,7 @@ internal sealed class ServerList
     /// <summary>The last result; null after a change of the workers.</summary>
     private volatile Selection? _selection;
 
-    /// <summary>Returns the nodes that get messages and questions.</summary>
+    /// <summary>Returns the nodes that get messages and requests.</summary>
     public IReadOnlyList<Member> In(INodeChannel channel)
     {
         if (_selection is { } last && ReferenceEquals(last.Recipients, channel.Recipients))
@@ -37,7 +39,7 @@ internal sealed class ServerList
     {
         lock (_lock)
         {
-            // Forgets the workers that have gone, of which short jobs leave many.
+            // Forget the workers that have gone, because short-lived programs leave many behind.
             if (channel is not null)
             {
                 _workers.IntersectWith(channel.Recipients.Select(static recipient => recipient.Id));

@@ -1,6 +1,6 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>The questions to other servers that await their answers. Thread-safe.</summary>
+/// <summary>Sends a SignalR hub's requests to other servers, and matches the replies to them. Thread-safe.</summary>
 internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
 {
     private const int Limit = 1_000_000;
@@ -9,8 +9,8 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
     private readonly Dictionary<long, OpenRequest> _open = [];
     private long _lastId;
 
-    /// <summary>Asks a server. The question is queued when this returns.</summary>
-    /// <returns>The answer; null if the server was lost, or has not answered in time.</returns>
+    /// <summary>Sends a request to a server. The request is queued when this method returns.</summary>
+    /// <returns>The reply; null if the server was lost, or has not replied in time.</returns>
     public async Task<Answer?> AskAsync(
         Member server, Question question, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -32,7 +32,7 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         {
             _ = EndUnlessQueuedAsync(channel.PostAsync(server, new Request(id, question)), id, request);
 
-            // Only now, so that a failure is either seen here or reported later.
+            // Check only after registering the request, so that a failure is either seen here or reported later.
             if (channel.HasFailed(server))
             {
                 request.TrySetResult(null);
@@ -54,8 +54,8 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         }
     }
 
-    /// <summary>Asks servers about a connection, until one has it.</summary>
-    /// <returns>That server's answer; null if there is none. And the servers that did not answer before that.</returns>
+    /// <summary>Queries all servers concurrently, until one replies that it has the connection.</summary>
+    /// <returns>That reply, or null, and the servers that were lost or had timed out by then.</returns>
     public async Task<(Answer? Found, List<Member> Silent)> SearchAsync(
         IReadOnlyList<Member> servers, Question question, TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -89,7 +89,7 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
             (server, await AskAsync(server, question, limit, over.Token).ConfigureAwait(false));
     }
 
-    /// <summary>Takes an answer. One that comes late is ignored.</summary>
+    /// <summary>Completes a request with its reply. A late reply is ignored.</summary>
     public void Complete(Member server, Answer answer)
     {
         lock (_lock)
@@ -101,7 +101,7 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         }
     }
 
-    /// <summary>Ends the requests to a server whose answers may never come.</summary>
+    /// <summary>Ends the requests to a server whose replies may never come.</summary>
     public void Abandon(Member server) => Abandon(request => request.Server == server.Id);
 
     public void AbandonAll() => Abandon(static _ => true);
@@ -118,7 +118,9 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         }
     }
 
-    /// <summary>The end of a link ends its questions. This ends one that has found no link.</summary>
+    /// <summary>
+    /// Completes a request that could not be queued as "not found". Queued requests end when their link is lost.
+    /// </summary>
     private static async Task EndUnlessQueuedAsync(Task<bool> posting, long id, OpenRequest request)
     {
         if (!await posting.ConfigureAwait(false))

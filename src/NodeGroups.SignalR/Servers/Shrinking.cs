@@ -1,6 +1,6 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Frees the room of a table that is mostly empty. Otherwise it would keep the size of its peak.</summary>
+/// <summary>Trims a dictionary or set that is mostly empty. Otherwise it would keep its peak capacity.</summary>
 internal static class Shrinking
 {
     private const int SmallCapacity = 256;

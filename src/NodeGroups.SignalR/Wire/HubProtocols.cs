@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The protocols in which a hub speaks to its clients, with the application's settings.</summary>
+/// <summary>Serializes SignalR messages in the protocols that a hub supports, such as JSON and MessagePack.</summary>
 /// <param name="resolver">The application's protocols.</param>
 /// <param name="supported">The names of those that the hub supports; null for all.</param>
 internal sealed class HubProtocols(IHubProtocolResolver resolver, IList<string>? supported)

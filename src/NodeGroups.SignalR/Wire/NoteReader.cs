@@ -2,8 +2,10 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>Reads what <see cref="NoteWriter"/> has written. It ignores bytes after a note's end, where later versions
-/// can add fields.</summary>
+/// <summary>
+/// Reads the packets that <see cref="NoteWriter"/> has written on another SignalR server. It ignores trailing bytes, so
+/// that later versions can add fields.
+/// </summary>
 internal ref struct NoteReader(ReadOnlySpan<byte> bytes)
 {
     private ReadOnlySpan<byte> _rest = bytes;
@@ -13,7 +15,9 @@ internal ref struct NoteReader(ReadOnlySpan<byte> bytes)
 
     private delegate T ReadItem<T>(ref NoteReader reader);
 
-    /// <returns>The note, which shares no memory with the bytes; null if it is damaged or of an unknown kind.</returns>
+    /// <returns>
+    /// The packet, which shares no memory with the bytes; null if it is damaged or of an unknown kind.
+    /// </returns>
     public static Note? Read(ReadOnlySpan<byte> bytes)
     {
         NoteReader reader = new(bytes);
@@ -83,7 +87,9 @@ internal ref struct NoteReader(ReadOnlySpan<byte> bytes)
         return new string(text);
     }
 
-    /// <summary>Reads a number of items, of which each needs at least one of the remaining bytes.</summary>
+    /// <summary>
+    /// Reads a count of items. Each item needs at least one byte, so the remaining bytes limit the count.
+    /// </summary>
     private int ReadLength() => (int)Check(ReadNumber(), limit: _rest.Length);
 
     private long ReadNumber(long limit = long.MaxValue)

@@ -3,8 +3,11 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>Writes a note. Numbers and lengths have seven bits to a byte. So has each UTF-16 unit of a text, because
-/// names are any strings, also those that UTF-8 cannot hold.</summary>
+/// <summary>Serializes the packets that SignalR servers send each other.</summary>
+/// <remarks>
+/// Numbers and lengths are varints, with seven bits per byte. Each UTF-16 unit of a string is a varint too, because a
+/// name can be any string, even one that UTF-8 cannot represent.
+/// </remarks>
 internal ref struct NoteWriter
 {
     /// <summary>The size of the largest message of a channel.</summary>
@@ -14,7 +17,7 @@ internal ref struct NoteWriter
     private byte[]? _bytes;
     private long _position;
 
-    /// <exception cref="ArgumentException">The note is larger than a channel allows.</exception>
+    /// <exception cref="ArgumentException">The packet is larger than a channel allows.</exception>
     public static byte[] Write(Note note)
     {
         NoteWriter writer = default;

@@ -2,7 +2,9 @@ using Microsoft.AspNetCore.SignalR;
 
 namespace NodeGroups.SignalR;
 
-/// <summary>The first byte of a note. The numbers never change.</summary>
+/// <summary>
+/// The first byte of a packet between SignalR servers, which gives its type. The numbers never change.
+/// </summary>
 internal enum NoteKind : byte
 {
     Delivery = 1,
@@ -16,40 +18,48 @@ internal enum NoteKind : byte
     PresenceQuery = 9,
 }
 
-/// <summary>What the servers of a hub send each other through its channel.</summary>
+/// <summary>A packet that the servers of a SignalR hub send each other through the hub's channel.</summary>
 internal abstract record Note;
 
-/// <summary>A message for clients.</summary>
+/// <summary>A packet that carries a SignalR message for the receiving server's clients.</summary>
 /// <param name="Stamp">The time of the sender's monotonic clock, in milliseconds.</param>
-/// <param name="Keys">Its addresses. A connection gets a copy for each that it has.</param>
-/// <param name="Excluded">The connections that get none.</param>
+/// <param name="Keys">The addresses. A connection gets one copy for each key that it matches.</param>
+/// <param name="Excluded">The IDs of connections that get no copy.</param>
 /// <param name="Payloads">The message in each protocol of the hub.</param>
 internal sealed record Delivery(long Stamp, RouteKey[] Keys, string[] Excluded, SerializedMessage[] Payloads) : Note;
 
-/// <summary>Tells a sender that this server has no connection for a key.</summary>
+/// <summary>
+/// Asks a SignalR server to briefly stop sending messages for a route key, because this server has no connection for
+/// the key.
+/// </summary>
 /// <param name="Key">The key.</param>
-/// <param name="Stamp">The stamp of the sender's delivery, from which the mute lasts.</param>
+/// <param name="Stamp">The timestamp of the <see cref="Delivery"/> that caused the mute. The mute starts then.</param>
 internal sealed record Mute(RouteKey Key, long Stamp) : Note
 {
-    /// <summary>Gets a worker's report that it wants no message and no question. Nodes of 0.1.1443 or older ignore it
-    /// for its stamp, whereas they would warn of a new kind of note.</summary>
+    /// <summary>
+    /// Gets the packet by which a worker declines all messages and requests. Nodes of 0.1.1443 or older ignore it
+    /// because of its timestamp, whereas a new kind of packet would make them log a warning.
+    /// </summary>
     public static Mute Everything { get; } = new(RouteKey.All, long.MaxValue);
 }
 
-/// <summary>Ends a <see cref="ClientCall"/>, for which its caller no longer waits.</summary>
+/// <summary>Cancels a <see cref="ClientCall"/> whose caller no longer waits.</summary>
 internal sealed record Cancellation(string InvocationId) : Note;
 
-/// <summary>Tells a server that some of its notes were lost, so that it may get no answer to its requests.</summary>
+/// <summary>Notifies a SignalR server that some of its packets were lost, so its requests may get no reply.</summary>
 internal sealed record GapNotice : Note;
 
-/// <summary>Asks for an <see cref="Answer"/> with the same id. No one waits for that of id 0.</summary>
+/// <summary>
+/// A packet that expects an <see cref="Answer"/> with the same ID. ID 0 means that no reply is needed.
+/// </summary>
 internal sealed record Request(long Id, Question Question) : Note;
 
+/// <summary>A SignalR server's reply to a <see cref="Request"/>.</summary>
 /// <param name="Id">The request's id.</param>
-/// <param name="IsFound">Whether the server has what the question was about.</param>
+/// <param name="IsFound">Whether the server has what was requested, such as the connection.</param>
 internal sealed record Answer(long Id, bool IsFound) : Note
 {
-    /// <summary>Gets why the server could not do what was asked; null if it could.</summary>
+    /// <summary>Gets the reason why the request failed; null if it succeeded.</summary>
     public string? Error { get; init; }
 
     /// <summary>Gets the client's completion for a <see cref="ClientCall"/>, in its protocol.</summary>
@@ -59,18 +69,23 @@ internal sealed record Answer(long Id, bool IsFound) : Note
     public (string ConnectionId, string UserId)[] Connections { get; init; } = [];
 }
 
+/// <summary>The content of a <see cref="Request"/> from one SignalR server to another.</summary>
 internal abstract record Question;
 
-/// <summary>Ends a <see cref="Mute"/>.</summary>
+/// <summary>Ends a <see cref="Mute"/>, so that the receiver sends messages for the route key again.</summary>
 internal sealed record Unmute(RouteKey Key) : Question
 {
-    /// <summary>Gets a server's report that it may have clients, which ends <see cref="Mute.Everything"/>.</summary>
+    /// <summary>
+    /// Gets a server's announcement that it may have clients, which ends <see cref="Mute.Everything"/>.
+    /// </summary>
     public static Unmute Everything { get; } = new(RouteKey.All);
 }
 
+/// <summary>Asks the server that has a connection to add it to a SignalR group, or to remove it.</summary>
 internal sealed record GroupChange(string ConnectionId, string GroupName, bool IsJoin) : Question;
 
-/// <summary>Invokes a method of a client. Its server answers when the client has.</summary>
+/// <summary>Asks a SignalR server to invoke a method of its client, and to reply with the client's result.</summary>
 internal sealed record ClientCall(string ConnectionId, string InvocationId, SerializedMessage[] Payloads) : Question;
 
+/// <summary>Asks a SignalR server to list its connections for a route key.</summary>
 internal sealed record PresenceQuery(RouteKey Key) : Question;

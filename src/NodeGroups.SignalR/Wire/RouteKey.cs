@@ -1,6 +1,6 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>The kinds of address of a message. The numbers are on the wire.</summary>
+/// <summary>The kinds of address of a SignalR message. The numbers are on the wire.</summary>
 internal enum RouteKind
 {
     All = 0,
@@ -9,7 +9,7 @@ internal enum RouteKind
     User = 3,
 }
 
-/// <summary>An address of a message: all connections, one, or those of a group or a user.</summary>
+/// <summary>An address of a SignalR message: all connections, one connection, a group or a user.</summary>
 internal readonly record struct RouteKey(RouteKind Kind, string Name)
 {
     public static RouteKey All { get; } = new(RouteKind.All, "");

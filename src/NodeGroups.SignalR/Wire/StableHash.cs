@@ -1,6 +1,6 @@
 namespace NodeGroups.SignalR;
 
-/// <summary>Hashes text alike in every process and version.</summary>
+/// <summary>Computes a string hash that is the same in every process and version.</summary>
 internal static class StableHash
 {
     /// <summary>Returns FNV-1a over UTF-16.</summary>
