@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Records how long calls take, and how they end, each with the tag of its node. Thread-safe.</summary>
+/// <summary>Records the duration and outcome of calls and handlers as metrics, tagged by node. Thread-safe.</summary>
 /// <remarks>The tags of a measurement are on the stack: it allocates nothing.</remarks>
 internal static class CallMetrics
 {
@@ -32,7 +32,10 @@ internal static class CallMetrics
         in KeyValuePair<string, object?> node, string method, TimeSpan took, CallResult result) =>
         Record(RuntimeDiagnostics.Instruments?.ServerCallDuration, node, method, took, result);
 
-    /// <summary>Records a call that no handler ran for, on the thread pool, as the node's loop calls this.</summary>
+    /// <summary>
+    /// Records a call that was refused before a handler ran. Listeners run on the thread pool, because the node's loop
+    /// calls this method.
+    /// </summary>
     /// <param name="node">The tag of the node.</param>
     /// <param name="method">The method; null if the node does not have it.</param>
     /// <param name="result">The reason.</param>

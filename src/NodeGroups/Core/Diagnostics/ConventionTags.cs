@@ -6,8 +6,10 @@ internal static class ConventionTags
     /// <summary>The name of this system among those that call methods or send messages.</summary>
     public const string System = "nodegroups";
 
-    /// <summary>The method of calls that have no handler: other nodes choose their names, and each would be a
-    /// series.</summary>
+    /// <summary>
+    /// The method tag of calls without a handler. Other nodes choose the names, and each name would create a time
+    /// series.
+    /// </summary>
     public const string OtherMethod = "_OTHER";
 
     public const string CallSystem = "rpc.system.name";

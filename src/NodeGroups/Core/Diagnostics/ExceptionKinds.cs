@@ -20,8 +20,10 @@ internal static class ExceptionKinds
         return false;
     }
 
-    /// <summary>Returns the reason for an unreadable value if a converter, constructor or setter may have thrown it.
-    /// Returns null if the JSON only does not fit the type, which the exception's message explains.</summary>
+    /// <summary>
+    /// Returns the exception from deserializing a value if the application's converter, constructor or setter may have
+    /// thrown it. Returns null if the JSON merely does not match the type, which the message explains.
+    /// </summary>
     public static Exception? FindUserFailure(Exception? cause)
     {
         bool isMismatch = cause is JsonException

@@ -1,6 +1,6 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Why a frame was dropped, as the metric says it. The remarks say what to do.</summary>
+/// <summary>The values of the reason tag in the metric for dropped frames. The remarks say what to do.</summary>
 internal static class FrameDropReasons
 {
     /// <summary>There was no connection to the peer.</summary>

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A node as metrics see it.</summary>
+/// <summary>The statistics of a node that the observable metrics read.</summary>
 internal interface IMeasuredNode
 {
     NodeId Id { get; }
@@ -36,11 +36,13 @@ internal interface IMeasuredNode
     /// one.</summary>
     int UnstoredValues { get; }
 
-    /// <summary>Returns how many other members used which cluster key last: a key id, <c>plain</c>, or <c>unmet</c> for
-    /// those without a connection so far. Empty if the application supplied the transport.</summary>
+    /// <summary>
+    /// Counts the other members by the cluster key that they used last: a key ID, <c>plain</c>, or <c>unmet</c> if
+    /// there was no connection yet. Empty if the application supplied the transport.
+    /// </summary>
     IEnumerable<(string KeyId, long Count)> CountKeys();
 
-    /// <summary>Returns what waits in the node, by queue.</summary>
+    /// <summary>Returns the length of each of the node's queues.</summary>
     IEnumerable<(string Queue, long Count)> Queues();
 
     /// <summary>Returns the frames and invocations dropped, by reason.</summary>
@@ -49,11 +51,12 @@ internal interface IMeasuredNode
     /// <summary>Returns the messages that channels have dropped, by reason.</summary>
     IEnumerable<(string Reason, long Count)> ChannelDrops();
 
-    /// <summary>Returns the number and size of the shared values of <c>all</c>, and of each other group that has
-    /// some.</summary>
+    /// <summary>
+    /// Returns the number and size of shared values, for <c>all</c> and each other group that has values.
+    /// </summary>
     IEnumerable<(string Group, long Count, long Bytes)> CountValues();
 
-    /// <summary>Returns this node's writes of shared values, by what was confirmed.</summary>
+    /// <summary>Counts this node's writes of shared values, by how they were acknowledged.</summary>
     IEnumerable<(string Result, long Count)> ValueWrites();
 
     /// <summary>Returns the shared values that this node did not use, by reason.</summary>

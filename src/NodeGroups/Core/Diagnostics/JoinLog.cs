@@ -10,18 +10,19 @@ namespace NodeGroups.Runtime;
 /// <param name="findProblem">Returns why an address could not be dialled; null if no dial has failed.</param>
 internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddress, string?> findProblem)
 {
-    /// <summary>How long a line waits for the other seed nodes: longer than a dial takes.</summary>
+    /// <summary>How long a log entry waits for the results of the other seed nodes: longer than a dial takes.</summary>
     private static readonly TimeSpan s_window = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly HashSet<NodeAddress> _seeds = [];
 
-    /// <summary>The causes that the log has.</summary>
+    /// <summary>The cause that was last logged for each seed node.</summary>
     private readonly Dictionary<NodeAddress, string> _written = [];
     private ITimer? _end;
 
-    /// <summary>Records that the node tries to join through a seed node. The first attempt shows which ones there
-    /// are.</summary>
+    /// <summary>
+    /// Records an attempt to join through a seed node. The first attempt only registers the seed node.
+    /// </summary>
     public void Attempt(NodeAddress seed)
     {
         string name = seed.ToString();
@@ -55,7 +56,7 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
         }
     }
 
-    /// <summary>Logs the seed nodes that have refused this node, as it now runs beside them.</summary>
+    /// <summary>Logs the seed nodes that refused this node, after it has started a cluster of its own.</summary>
     public void StartedAlone(IReadOnlyList<ConnectionRefusal> refusals)
     {
         lock (_lock)
@@ -78,7 +79,7 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
         }
     }
 
-    /// <summary>Writes the line that waits.</summary>
+    /// <summary>Writes the pending log entry.</summary>
     public void Flush()
     {
         lock (_lock)
@@ -90,7 +91,7 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
         }
     }
 
-    /// <summary>Writes a line with all causes that the log does not have yet.</summary>
+    /// <summary>Writes one log entry with all causes that have not been logged yet.</summary>
     private void Write()
     {
         _end?.Dispose();

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about calls: 1300 to 1399.</summary>
+/// <summary>Log entries about calls: 1300 to 1399.</summary>
 internal static partial class CallLog
 {
     /// <remarks>A caller that is waiting for the reply gets the error <c>HandlerFailed</c>. The logged exception shows

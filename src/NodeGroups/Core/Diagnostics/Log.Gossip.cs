@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about gossip: 1200 to 1299.</summary>
+/// <summary>Log entries about gossip: 1200 to 1299.</summary>
 internal static partial class GossipLog
 {
     /// <remarks>For large messages, raise <c>Gossip.Large.BytesLimit</c>. <c>Gossip.RetainedRumorsLimit</c> can be at

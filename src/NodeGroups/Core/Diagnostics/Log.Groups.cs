@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about groups: 1100 to 1199.</summary>
+/// <summary>Log entries about groups: 1100 to 1199.</summary>
 internal static partial class GroupLog
 {
     [LoggerMessage(1100, LogLevel.Information, "Joined group {Group}.")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Log lines about the node itself and its membership: 1000 to 1099.</summary>
+/// <summary>Log entries about the node itself and its membership: 1000 to 1099.</summary>
 internal static partial class NodeLog
 {
     [LoggerMessage(1000, LogLevel.Information, "Listening at {Address} in cluster {ClusterId}.")]

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Log lines about connections: 1400 to 1499.</summary>
+/// <summary>Log entries about connections: 1400 to 1499.</summary>
 internal static partial class TransportLog
 {
     [LoggerMessage(1400, LogLevel.Debug, "Listening at {Address}.")]

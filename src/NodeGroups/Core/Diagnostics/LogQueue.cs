@@ -2,11 +2,13 @@ using System.Threading.Channels;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Writes the log lines of a node in their order, on a pool thread. If a logger of the application is slow or
-/// throws, only log lines are lost. Thread-safe.</summary>
+/// <summary>
+/// Writes a node's log entries in order, on the thread pool. If the application's logger is slow or throws, only log
+/// entries are lost. Thread-safe.
+/// </summary>
 internal sealed class LogQueue
 {
-    /// <summary>The number of lines that may wait. Further ones are dropped and counted.</summary>
+    /// <summary>The capacity of the queue. Further entries are dropped and counted.</summary>
     public const int Limit = 4096;
 
     private readonly Channel<Item> _waiting =
@@ -19,10 +21,11 @@ internal sealed class LogQueue
     /// <param name="startLoop">Starts the loop that writes, and keeps it running.</param>
     public LogQueue(Action<Func<Task>> startLoop) => startLoop(WriteAllAsync);
 
-    /// <summary>Adds a line, which is written in the context of the caller, with its logging scopes and its
-    /// trace.</summary>
-    /// <param name="logger">The logger of the line.</param>
-    /// <param name="write">Writes the line. May throw.</param>
+    /// <summary>
+    /// Adds an entry, which is written in the caller's context, with its logging scopes and its trace.
+    /// </summary>
+    /// <param name="logger">The entry's logger.</param>
+    /// <param name="write">Writes the entry. May throw.</param>
     public void Add(NodeLogger logger, Action write)
     {
         _isUsed = true;
@@ -32,14 +35,14 @@ internal sealed class LogQueue
         }
     }
 
-    /// <summary>Counts a line that is not written.</summary>
+    /// <summary>Counts an entry that is not written.</summary>
     public void Lose(string problem)
     {
         _problem = problem;
         Interlocked.Increment(ref _lost);
     }
 
-    /// <summary>Waits until all lines are written, or the time limit is over.</summary>
+    /// <summary>Waits until all entries are written, or the timeout expires.</summary>
     public async Task FlushAsync(TimeSpan limit, TimeProvider time)
     {
         if (!_isUsed)
@@ -86,6 +89,6 @@ internal sealed class LogQueue
         }
     }
 
-    /// <summary>A line that waits, or the end of a flush, which has no logger.</summary>
+    /// <summary>A queued log entry, or the marker of a flush, which has no logger.</summary>
     private sealed record Item(NodeLogger? Logger, Action Write, ExecutionContext? Context);
 }

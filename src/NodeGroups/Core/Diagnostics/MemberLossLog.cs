@@ -5,9 +5,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Logs members that are suspected, lost and back: one line for those of the same moment, with the number that
-/// is left. If half of the cluster is lost within seconds, a line names the network as the likely cause.
-/// Thread-safe.</summary>
+/// <summary>
+/// Logs members that become suspect, die or recover, and combines simultaneous events into one entry. If half of the
+/// cluster is lost within seconds, a further entry names the network as the likely cause. Thread-safe.
+/// </summary>
 /// <param name="logger">The node's log.</param>
 /// <param name="time">The clock.</param>
 /// <param name="countMembers">Returns the number of members in view.</param>
@@ -20,13 +21,15 @@ internal sealed class MemberLossLog(
     Func<NodeAddress, string?> findProblem,
     MemberHistory history)
 {
-    /// <summary>How long a line waits for others of its kind.</summary>
+    /// <summary>How long events are collected before they are logged together.</summary>
     private static readonly TimeSpan s_window = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long a loss counts for the loss of half of the cluster.</summary>
+    /// <summary>
+    /// The period within which half of the members must be lost to cause the entry about the network.
+    /// </summary>
     private static readonly TimeSpan s_halfLostSpan = TimeSpan.FromSeconds(10);
 
-    /// <summary>How many members a line names.</summary>
+    /// <summary>How many members a log entry names.</summary>
     private const int NamedLimit = 8;
 
     private const string AdviceForSeveral =
@@ -35,14 +38,17 @@ internal sealed class MemberLossLog(
 
     private readonly Lock _lock = new();
 
-    /// <summary>The members of a reported loss of half of the cluster, until none of them counts as lost.</summary>
+    /// <summary>
+    /// The members that were lost when half of the cluster was reported lost. Cleared when none of them counts as lost
+    /// any more.
+    /// </summary>
     private readonly HashSet<NodeId> _half = [];
     private readonly Dictionary<NodeId, Member> _suspected = [];
     private readonly List<(Member Member, string Cause)> _lost = [];
     private readonly List<Member> _back = [];
     private ITimer? _end;
 
-    /// <summary>Checks soon whether the loss of half of the cluster is over.</summary>
+    /// <summary>Records that a member has joined, which may end a reported loss of half of the cluster.</summary>
     public void Joined()
     {
         lock (_lock)
@@ -81,16 +87,19 @@ internal sealed class MemberLossLog(
         }
     }
 
-    /// <summary>Returns the best known cause of a member's death. A closed port tells a crash from a freeze, so it
-    /// replaces a cause that only says that the member was silent.</summary>
+    /// <summary>
+    /// Returns the best known cause of a member's death. A closed port distinguishes a crash from a freeze, so it
+    /// replaces a cause that only says that the member was silent.
+    /// </summary>
     public string RefineCause(Member member, string cause) =>
         cause is DeathText.Silence or DeathText.Hearsay
         && findProblem(member.Address) == IInspectableTransport.IsClosedPort
             ? DeathText.ClosedPort
             : cause;
 
-    /// <summary>Records that a member has shown that it is alive. If it was suspected a moment ago, that needs no
-    /// line.</summary>
+    /// <summary>
+    /// Records that a member has refuted a suspicion. If the suspicion is not logged yet, neither is logged.
+    /// </summary>
     public void Refuted(Member member)
     {
         lock (_lock)
@@ -103,7 +112,7 @@ internal sealed class MemberLossLog(
         }
     }
 
-    /// <summary>Writes the lines that wait.</summary>
+    /// <summary>Writes the pending log entries.</summary>
     public void Flush()
     {
         int left = countMembers();
@@ -144,7 +153,7 @@ internal sealed class MemberLossLog(
         }
     }
 
-    /// <summary>Returns how many members were lost within seconds if they are half of the cluster.</summary>
+    /// <summary>Returns how many members were lost within seconds, if they are at least half of the cluster.</summary>
     /// <param name="left">The number of members in view.</param>
     /// <param name="isOver">Whether a reported loss of half of the cluster has ended now.</param>
     /// <returns>0 if they are fewer, or belong to a reported loss.</returns>
@@ -174,7 +183,7 @@ internal sealed class MemberLossLog(
     private void Wait() => _end ??= time.CreateTimer(
         static log => ((MemberLossLog)log!).Flush(), this, s_window, Timeout.InfiniteTimeSpan);
 
-    /// <summary>Writes a line about one member or about several.</summary>
+    /// <summary>Writes a log entry about one member or about several.</summary>
     private static void Write(Member[] members, Action<Member> writeOne, Action<int, string> writeMany)
     {
         if (members is [Member only])

@@ -12,7 +12,7 @@ internal sealed class NodeInstruments : IDisposable
     private const string Rumor = "{rumor}";
     private const string Transfer = "{transfer}";
 
-    /// <summary>From 0.1 ms, as nodes are near, to 30 s.</summary>
+    /// <summary>Buckets from 0.1 ms to 30 s. They start low because nodes usually share a LAN.</summary>
     private static readonly double[] s_buckets =
         [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
 
@@ -143,7 +143,7 @@ internal sealed class NodeInstruments : IDisposable
         CountBy(
             Names.RumorsPlanned, Rumor, "Messages published, by the route chosen.", Names.StrategyTag, CountPlanned);
 
-        // Only here the figures of a plan are computed.
+        // A plan's statistics are computed only when these gauges read them.
         const string latest = "Prediction for the most recently planned message: ";
         Gauge(Names.PlanReliability, "1", latest + "probability of reaching all members without repair.", static node =>
             node.Counters.LatestPlan?.EagerReliability);

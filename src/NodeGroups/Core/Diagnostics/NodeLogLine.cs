@@ -2,11 +2,11 @@ using System.Collections;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A log line that starts with its node, in the text and in the fields. Immutable.</summary>
+/// <summary>The state of a log entry, with the node's name added to its text and its fields. Immutable.</summary>
 internal sealed class NodeLogLine(string node, string text, IReadOnlyList<KeyValuePair<string, object?>>? fields)
     : IReadOnlyList<KeyValuePair<string, object?>>
 {
-    /// <summary>The name of the field in which loggers find the template of a line.</summary>
+    /// <summary>The name of the field in which loggers find the message template.</summary>
     private const string TemplateField = "{OriginalFormat}";
 
     public int Count => 1 + (fields?.Count ?? 0);

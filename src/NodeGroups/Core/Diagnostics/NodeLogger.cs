@@ -2,7 +2,9 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Queues the log lines of one node, to be written in the background. Never throws and never waits.</summary>
+/// <summary>
+/// Queues the log entries of one node, to be written in the background. Never throws and never waits.
+/// </summary>
 internal sealed class NodeLogger : ILogger
 {
     /// <summary>The time after which the application's log levels are read again.</summary>
@@ -34,12 +36,14 @@ internal sealed class NodeLogger : ILogger
         }
         catch (Exception)
         {
-            // The lines are written without the scope.
+            // The entries are written without the scope.
             return null;
         }
     }
 
-    /// <summary>Returns the last known answer of the application's logger, and updates it in the background.</summary>
+    /// <summary>
+    /// Returns the cached result of the application's logger, and refreshes the cache in the background.
+    /// </summary>
     public bool IsEnabled(LogLevel logLevel)
     {
         if (_time.GetElapsedTime(Volatile.Read(ref _levelsRead)) > s_levelsKept
@@ -67,12 +71,12 @@ internal sealed class NodeLogger : ILogger
         }
         catch (OutOfMemoryException)
         {
-            // Most lines report a failure, and their writer has yet to recover from it.
+            // Do not throw: most entries report a failure from which the caller still has to recover.
             _queue.Lose("the process ran out of memory");
         }
     }
 
-    /// <summary>A method of its own, as its closure is allocated when it is entered.</summary>
+    /// <summary>A separate method, so that its closure is allocated only for an enabled level.</summary>
     private void Enqueue<TState>(
         LogLevel logLevel,
         EventId eventId,
@@ -114,7 +118,7 @@ internal sealed class NodeLogger : ILogger
         }
         catch (Exception)
         {
-            // It may still write.
+            // The logger may still be able to write.
             return level >= LogLevel.Information;
         }
     }

@@ -3,13 +3,15 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Creates the loggers of one node. Each line starts with the node, which is also its field <c>Node</c>. Lines
-/// are written in the background. Thread-safe.</summary>
+/// <summary>
+/// Creates the loggers of one node. They add the node's name to each entry, as a prefix and as the field <c>Node</c>,
+/// and write in the background. Thread-safe.
+/// </summary>
 /// <param name="inner">The application's factory.</param>
 /// <param name="node">The node's name and short id.</param>
 /// <param name="time">The node's clock.</param>
 /// <param name="platformTime">The platform's clock, which runs even if the node's stands still.</param>
-/// <param name="startLoop">Starts the loop that writes the lines, and keeps it running.</param>
+/// <param name="startLoop">Starts the loop that writes the entries, and keeps it running.</param>
 internal sealed class NodeLoggerFactory(
     ILoggerFactory inner, string node, TimeProvider time, TimeProvider platformTime, Action<Func<Task>> startLoop)
     : ILoggerFactory
@@ -42,10 +44,10 @@ internal sealed class NodeLoggerFactory(
 
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
-    /// <summary>Waits until all lines are written, unless the application's logger is slow.</summary>
+    /// <summary>Waits until all entries are written, unless the application's logger is slow.</summary>
     public Task FlushAsync() => _queue.FlushAsync(s_flushLimit, platformTime);
 
-    /// <summary>Waits until all lines are written, even if the application's logger blocks.</summary>
+    /// <summary>Waits until all entries are written, even if the application's logger blocks.</summary>
     public Task FlushWithoutLimitAsync() => _queue.FlushAsync(Timeout.InfiniteTimeSpan, platformTime);
 
     /// <summary>Does nothing: the inner factory belongs to the application.</summary>

@@ -2,8 +2,10 @@ using System.Diagnostics;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The trace of a caller in a handler that is not traced. Calls of the handler name the caller's activity as
-/// their parent: this one is never exported.</summary>
+/// <summary>
+/// Propagates a caller's trace through a handler or subscriber that is not traced itself. This activity is never
+/// exported, so outgoing calls name the caller's activity as their parent.
+/// </summary>
 internal sealed class PassingTrace : Activity
 {
     private PassingTrace(string method)

@@ -2,8 +2,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The logs of a node that have yet to report suppressed lines. The process may end before their timers fire,
-/// so a stopping node flushes them. Thread-safe.</summary>
+/// <summary>
+/// Tracks a node's rate-limited logs that have not yet reported how many entries they suppressed. The process may exit
+/// before their timers fire, so the node flushes them at shutdown. Thread-safe.
+/// </summary>
 internal sealed class PendingCounts
 {
     private readonly Lock _lock = new();
@@ -40,8 +42,10 @@ internal sealed class PendingCounts
     }
 }
 
-/// <summary>The clock of a node. Every <see cref="RateLimitedLog"/> has it, and so finds the node's pending
-/// counts.</summary>
+/// <summary>
+/// Lets a <see cref="RateLimitedLog"/> find its node's <see cref="PendingCounts"/>. The node's clock implements this
+/// interface, because every such log already has the clock.
+/// </summary>
 internal interface IHasPendingCounts
 {
     PendingCounts PendingCounts { get; }

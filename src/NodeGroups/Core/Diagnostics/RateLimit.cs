@@ -1,8 +1,8 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Limits how often something happens. Thread-safe.</summary>
+/// <summary>A fixed-window rate limiter. Thread-safe.</summary>
 /// <param name="timeProvider">The clock.</param>
-/// <param name="limit">The number of times in a window.</param>
+/// <param name="limit">The number of permits per window.</param>
 /// <param name="window">The length of a window.</param>
 internal sealed class RateLimit(TimeProvider timeProvider, int limit, TimeSpan window)
 {
@@ -10,7 +10,7 @@ internal sealed class RateLimit(TimeProvider timeProvider, int limit, TimeSpan w
     private long _windowStart = timeProvider.GetTimestamp();
     private int _count;
 
-    /// <summary>Returns whether it may happen now, and counts it if so.</summary>
+    /// <summary>Takes a permit if the current window has one left.</summary>
     public bool TryAcquire()
     {
         lock (_gate)

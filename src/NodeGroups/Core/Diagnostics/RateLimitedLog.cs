@@ -2,12 +2,16 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Limits the log lines that remote input or failing code can cause, and reports the number of those
-/// suppressed. Thread-safe.</summary>
+/// <summary>
+/// Limits the log entries that remote input or failing code can cause, and reports how many were suppressed.
+/// Thread-safe.
+/// </summary>
 /// <param name="timeProvider">The clock.</param>
-/// <param name="report">Receives the number of suppressed lines: before the next line, when no more lines
-/// follow, or when the node stops.</param>
-/// <param name="limit">The number of lines in a window.</param>
+/// <param name="report">
+/// Receives the number of suppressed entries: before the next entry, when no more entries follow, or when the node
+/// stops.
+/// </param>
+/// <param name="limit">The number of entries per window.</param>
 /// <param name="window">The length of a window; a second if null.</param>
 internal sealed class RateLimitedLog(
     TimeProvider timeProvider, Action<long> report, int limit = 10, TimeSpan? window = null)
@@ -19,7 +23,7 @@ internal sealed class RateLimitedLog(
     private long _suppressed;
     private ITimer? _end;
 
-    /// <summary>Returns whether a line may be written now.</summary>
+    /// <summary>Returns whether an entry may be written now.</summary>
     public bool TryAcquire()
     {
         if (_lines.TryAcquire())
@@ -32,7 +36,7 @@ internal sealed class RateLimitedLog(
         return false;
     }
 
-    /// <summary>Counts a line that the caller has suppressed by a rule of its own.</summary>
+    /// <summary>Counts an entry that the caller has suppressed by a rule of its own.</summary>
     public void CountSuppressed()
     {
         lock (_gate)
@@ -47,7 +51,7 @@ internal sealed class RateLimitedLog(
         }
     }
 
-    /// <summary>Reports the lines that were suppressed so far.</summary>
+    /// <summary>Reports the number of entries suppressed so far.</summary>
     public void Flush()
     {
         lock (_gate)

@@ -4,10 +4,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Records metrics of all nodes. Listeners are code of the application: their exceptions are logged, and the
-/// node's loop does not wait for them. Thread-safe.</summary>
-/// <remarks>The instruments exist only while the process has nodes: .NET keeps a list of them, and so the assembly
-/// could not be unloaded.</remarks>
+/// <summary>
+/// Records the metrics of all nodes in the process. Listeners are application code, so their exceptions are logged, and
+/// the node's loop does not wait for them. Thread-safe.
+/// </summary>
+/// <remarks>
+/// The instruments exist only while the process has nodes. .NET keeps a global list of instruments, which would
+/// otherwise prevent unloading the assembly.
+/// </remarks>
 internal static class RuntimeDiagnostics
 {
     private static readonly Lock s_lock = new();
@@ -73,7 +77,9 @@ internal static class RuntimeDiagnostics
         }
     }
 
-    /// <summary>Records the round trip of a probe, on the thread pool, as the node's loop calls this.</summary>
+    /// <summary>
+    /// Records a probe's round-trip time on the thread pool, because the node's loop calls this method.
+    /// </summary>
     public static void ProbeAnswered(KeyValuePair<string, object?> node, TimeSpan roundTrip)
     {
         if (Instruments is { ProbeDuration: { Enabled: true } duration })
@@ -105,7 +111,7 @@ internal static class RuntimeDiagnostics
         }
     }
 
-    /// <summary>Runs code that calls listeners.</summary>
+    /// <summary>Runs code that calls listeners, and logs its exception instead of throwing.</summary>
     public static void Guard<T>(T state, Action<T> action)
     {
         try

@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Logs when a member becomes slow, and when that ends. For the loop alone.</summary>
+/// <summary>Logs when a member becomes slow, and when it recovers. Only the node's loop may use it.</summary>
 internal sealed class SlowMemberLog(NodeMachine machine, ILogger logger)
 {
     private NodeId[] _logged = [];
@@ -18,7 +18,7 @@ internal sealed class SlowMemberLog(NodeMachine machine, ILogger logger)
             return;
         }
 
-        // One that has died or left has a line of its own.
+        // A member that has died or left is not in the view, and is logged elsewhere.
         foreach (Member member in _logged.Except(before).Select(view.Find).OfType<Member>())
         {
             NodeLog.MemberSlow(logger, member);

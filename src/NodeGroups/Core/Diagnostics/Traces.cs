@@ -3,13 +3,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Starts and ends the activities of calls and publications. Tags are given at the start, for samplers.
-/// Thread-safe.</summary>
+/// <summary>
+/// Starts and ends the tracing activities of calls, handlers, publications and subscribers. Tags are set at the start,
+/// so that samplers see them. Thread-safe.
+/// </summary>
 internal static class Traces
 {
     public static bool HasListeners => RuntimeDiagnostics.Instruments?.Activities.HasListeners() == true;
 
-    /// <summary>Gets whether a publication that starts here is traced: only as part of an activity.</summary>
+    /// <summary>Gets whether a publication would be traced, which requires a listener and a current activity.</summary>
     public static bool ArePublicationsTraced => Activity.Current is not null && HasListeners;
 
     /// <summary>Reads a trace context from another node; the default value if it is none.</summary>
@@ -59,7 +61,7 @@ internal static class Traces
     }
 
     /// <summary>Starts the activity of a subscriber. Without a listener, the publisher's trace still passes through.</summary>
-    /// <returns>Null if there is neither.</returns>
+    /// <returns>Null if there is neither a listener nor a publisher's trace.</returns>
     public static Activity? StartSubscriber(string topic, in RumorId message, ActivityContext parent)
     {
         Activity? activity = null;
