@@ -4,18 +4,25 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>Provides JSON metadata that reads names in any case. By default, generated metadata writes <c>Name</c>, and
-/// reflection <c>name</c>: without this, a receiver of the other kind would get defaults.</summary>
+/// <summary>Provides JSON metadata that reads property names case-insensitively.</summary>
+/// <remarks>
+/// By default, source-generated metadata writes <c>Name</c>, and reflection writes <c>name</c>. A case-sensitive
+/// receiver that uses the other kind would silently get default values.
+/// </remarks>
 internal static class AnyCaseJson
 {
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> s_options = [];
 
     /// <summary>Returns the metadata for reading values.</summary>
     /// <param name="type">The metadata that values are declared with.</param>
-    /// <param name="isFound">Whether the options' resolver has certainly created it. Otherwise it is replaced only if
-    /// the options return the same instance: the application may have changed it, or created it by hand.</param>
-    /// <returns>The same metadata for scalars, for the library's values, if names are read in any case already, and if
-    /// some names differ only in case.</returns>
+    /// <param name="isFound">
+    /// True if the options' resolver is known to have created the metadata. Otherwise, the metadata is replaced only if
+    /// the options return the same instance, because the application may have customized it.
+    /// </param>
+    /// <returns>
+    /// The original metadata for scalars, for the library's types, for case-insensitive options, and for types with
+    /// names that differ only in case.
+    /// </returns>
     public static JsonTypeInfo<T> Find<T>(JsonTypeInfo<T> type, bool isFound = false)
     {
         ArgumentNullException.ThrowIfNull(type);

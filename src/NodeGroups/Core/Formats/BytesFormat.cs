@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>Sends bytes unchanged.</summary>
+/// <summary>The payload format for raw bytes, which are sent unchanged.</summary>
 internal sealed class BytesFormat : ValueFormat<ReadOnlyMemory<byte>>
 {
     private static JsonTypeInfo<ReadOnlyMemory<byte>>? s_json;
@@ -23,7 +23,7 @@ internal sealed class BytesFormat : ValueFormat<ReadOnlyMemory<byte>>
 
     public override bool TryRead(ReadOnlyMemory<byte> payload, out ReadOnlyMemory<byte> value)
     {
-        // Applications may keep the bytes: then not those of other messages, too.
+        // The application may keep the bytes, so copy them if they would keep a much larger array alive.
         bool isShared = MemoryMarshal.TryGetArray(payload, out ArraySegment<byte> segment)
             && segment.Array?.Length > 2 * payload.Length;
         value = isShared ? payload.ToArray() : payload;

@@ -3,10 +3,14 @@ using System.Text;
 
 namespace NodeGroups;
 
-/// <summary>Named texts in one line: <c>name=n1 seed=10.0.0.5:7400 seed=10.0.0.6:7400</c>.</summary>
-/// <remarks>For the start of child processes, which would load the JSON serializer for this alone. Spaces and control
-/// characters are written as a percent sign and two hexadecimal digits. A line is searched, not split: it may be a
-/// peer's, and a list of its parts would be many times as large.</remarks>
+/// <summary>
+/// Writes and reads name-value pairs in one line: <c>name=n1 seed=10.0.0.5:7400 seed=10.0.0.6:7400</c>.
+/// </summary>
+/// <remarks>
+/// The format spares a child process from loading the JSON serializer at startup. Spaces and control characters are
+/// percent-encoded. A line is searched instead of split, because it may come from a peer, and a list of its parts could
+/// need many times its memory.
+/// </remarks>
 internal sealed class Fields
 {
     private readonly StringBuilder _written = new();
@@ -14,10 +18,10 @@ internal sealed class Fields
 
     private string Line => _line ??= _written.ToString();
 
-    /// <summary>Reads a line. Texts that are no fields, and unknown names, are ignored.</summary>
+    /// <summary>Reads a line. Parts that are not fields, and unknown names, are ignored.</summary>
     public static Fields Parse(string line) => new() { _line = line };
 
-    /// <summary>Adds a text unless it is null.</summary>
+    /// <summary>Adds a field unless its value is null.</summary>
     public Fields Add(string name, string? text)
     {
         if (text is not null)
@@ -30,7 +34,7 @@ internal sealed class Fields
         return this;
     }
 
-    /// <summary>Returns whether a name has a text.</summary>
+    /// <summary>Returns whether the line has a field with this name.</summary>
     public bool Has(string name)
     {
         int from = 0;
@@ -50,7 +54,7 @@ internal sealed class Fields
     public string Get(string name) => Find(name) ?? throw Missing(name);
 
     /// <summary>Returns the first value of a name, or null.</summary>
-    /// <exception cref="FormatException">The text is no such value.</exception>
+    /// <exception cref="FormatException">The value cannot be parsed.</exception>
     public T? Find<T>(string name)
         where T : struct, ISpanParsable<T>
     {
@@ -59,7 +63,7 @@ internal sealed class Fields
     }
 
     /// <summary>Returns the first value of a required name.</summary>
-    /// <exception cref="FormatException">It is missing, or the text is no such value.</exception>
+    /// <exception cref="FormatException">The field is missing, or cannot be parsed.</exception>
     public T Get<T>(string name)
         where T : struct, ISpanParsable<T> =>
         Find<T>(name) ?? throw Missing(name);
@@ -79,7 +83,7 @@ internal sealed class Fields
     }
 
     /// <summary>Returns all values of a name, in order.</summary>
-    /// <exception cref="FormatException">A text is no such value.</exception>
+    /// <exception cref="FormatException">A value cannot be parsed.</exception>
     public T[] All<T>(string name)
         where T : struct, ISpanParsable<T>
     {
@@ -93,7 +97,6 @@ internal sealed class Fields
         return [.. found];
     }
 
-    /// <summary>Returns the line.</summary>
     public override string ToString() => Line;
 
     private static FormatException Missing(string name) => new($"The field '{name}' is missing.");

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>Writes values of applications as JSON.</summary>
+/// <summary>The payload format that serializes an application's values as JSON.</summary>
 internal sealed class JsonFormat<T> : ValueFormat<T>
 {
     private readonly Lazy<JsonTypeInfo<T>> _type;
@@ -17,8 +17,10 @@ internal sealed class JsonFormat<T> : ValueFormat<T>
         _type = new Lazy<JsonTypeInfo<T>>(type);
     }
 
-    /// <summary>Creates the metadata at its first use. For the library's methods: every process has them all and uses
-    /// few.</summary>
+    /// <summary>
+    /// Defers creating the metadata until its first use. Every process declares all of the library's methods, but uses
+    /// few.
+    /// </summary>
     public JsonFormat(
         Func<JsonTypeInfo<T>> type, [CallerArgumentExpression(nameof(type))] string? parameterName = null)
     {

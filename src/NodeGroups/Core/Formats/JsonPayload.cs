@@ -5,7 +5,7 @@ using System.Text.Unicode;
 
 namespace NodeGroups;
 
-/// <summary>Reads and writes values of applications as JSON.</summary>
+/// <summary>Reads and writes an application's values as JSON, with a limit on their depth.</summary>
 internal static class JsonPayload
 {
     /// <summary>The greatest depth, whatever the options allow: each level takes stack, and an overflow would end the

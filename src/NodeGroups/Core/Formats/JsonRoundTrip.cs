@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Finds out whether a value comes back from its JSON.</summary>
+/// <summary>Checks whether a shared value survives a round trip through JSON serialization.</summary>
 internal static class JsonRoundTrip
 {
     /// <summary>Returns why readers will not get a value as it was written; null if they will. Never throws.</summary>
@@ -17,7 +17,8 @@ internal static class JsonRoundTrip
 
         try
         {
-            // A property that is computed, as from the time, also differs between two writes of the original.
+            // Serialize the original again too: a property that is computed, for example from the time, differs between
+            // any two writes, and is not a problem.
             byte[] again = format.Write(read);
             return again.AsSpan().SequenceEqual(json) || HaveSameBytes(again, json)
                 || !format.Write(value).AsSpan().SequenceEqual(json)
@@ -32,7 +33,9 @@ internal static class JsonRoundTrip
         }
     }
 
-    /// <summary>Compares in any order, because sets and dictionaries need not keep theirs.</summary>
+    /// <summary>
+    /// Compares bytes regardless of their order, because sets and dictionaries may reorder their items.
+    /// </summary>
     private static bool HaveSameBytes(byte[] one, byte[] other) =>
         one.Length == other.Length && one.Order().SequenceEqual(other.Order());
 

@@ -8,13 +8,15 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>What a JSON value lacks for its type.</summary>
-/// <param name="Parameters">The constructor parameters without a default that it has no property for.</param>
-/// <param name="IsForeign">Whether it has properties, but none that the type knows.</param>
+/// <summary>Describes the constructor parameters for which a JSON value has no property.</summary>
+/// <param name="Parameters">The names of the missing parameters that have no default value.</param>
+/// <param name="IsForeign">Whether the JSON has properties, but none that the type knows.</param>
 internal sealed record ShapeMismatch(string Parameters, bool IsForeign);
 
-/// <summary>Compares JSON with the constructors of its type, to which the serializer silently passes zeros for what is
-/// missing. Thread-safe.</summary>
+/// <summary>
+/// Detects JSON that lacks a constructor parameter of the type that reads it. The serializer would silently pass zero
+/// or null for the parameter. Thread-safe.
+/// </summary>
 internal sealed class JsonShape
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, JsonShape> s_shapes = [];
@@ -44,7 +46,7 @@ internal sealed class JsonShape
         _canBeForeign = _needed.Count > 0 && !type.Properties.Any(static property => property.IsExtensionData);
     }
 
-    /// <summary>Returns what JSON that the type has read lacks; null for nothing.</summary>
+    /// <summary>Returns the constructor parameters that the JSON lacks; null if none is missing.</summary>
     public static ShapeMismatch? Compare(byte[] json, JsonTypeInfo type)
     {
         if (type.Kind == JsonTypeInfoKind.None)
@@ -60,7 +62,7 @@ internal sealed class JsonShape
         catch (Exception exception)
             when (exception is JsonException or InvalidOperationException or NotSupportedException)
         {
-            // Metadata made by hand may lack a part's type, and a name may have half of a surrogate pair.
+            // Custom metadata may lack a nested type, and a name may contain half of a surrogate pair.
             return null;
         }
     }

@@ -3,7 +3,8 @@ using System.Text;
 
 namespace NodeGroups;
 
-/// <summary>Writes a value as a line of <see cref="Fields"/>.</summary>
+/// <summary>The base class of payload formats that write a value as one line of <see cref="Fields"/>.</summary>
+/// <remarks>Child processes use these formats instead of JSON, to start faster.</remarks>
 /// <typeparam name="T">A class, as classes share compiled code.</typeparam>
 internal abstract class LineFormat<T> : ValueFormat<T>
     where T : class

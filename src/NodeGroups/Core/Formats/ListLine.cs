@@ -1,13 +1,17 @@
 namespace NodeGroups;
 
-/// <summary>A line of a file that lists keys or addresses, and in which <c>#</c> starts a comment.</summary>
+/// <summary>
+/// A line of a file that lists cluster keys or addresses, split into its text and its <c>#</c> comment.
+/// </summary>
 /// <param name="Number">The number of the line, from 1.</param>
 /// <param name="Text">What stands before the comment, without white space around it.</param>
 /// <param name="Comment">What follows the <c>#</c>; empty for nothing.</param>
 internal readonly record struct ListLine(int Number, string Text, string Comment)
 {
-    /// <summary>Where files were joined, the byte order mark of the second or the Ctrl-Z of Windows' <c>copy</c> stands
-    /// between them. It ends an entry or a comment, also if the first file lacks its last line end.</summary>
+    /// <summary>
+    /// The characters that can remain between concatenated files: the second file's byte order mark, or the Ctrl-Z of
+    /// Windows' <c>copy</c>. They end an entry or a comment, even without a line break.
+    /// </summary>
     private static readonly char[] s_seams = ['\ufeff', '\u001a'];
 
     /// <summary>Returns the lines of a text, with the line ends of any system.</summary>

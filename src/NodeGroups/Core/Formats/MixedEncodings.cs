@@ -2,8 +2,10 @@ using System.Buffers;
 
 namespace NodeGroups;
 
-/// <summary>Finds where a file changes its encoding, as after <c>&gt;&gt;</c> of Windows PowerShell, which appends
-/// UTF-16. Decoding often succeeds then, but with other characters.</summary>
+/// <summary>
+/// Finds where a text file changes its encoding, for example because <c>&gt;&gt;</c> in Windows PowerShell appended
+/// UTF-16. Such a file often decodes without an error, but to the wrong characters.
+/// </summary>
 internal static class MixedEncodings
 {
     /// <summary>So many bytes of ASCII in a row are unlikely in UTF-16, even in a Chinese comment.</summary>
@@ -40,7 +42,7 @@ internal static class MixedEncodings
                 return i;
             }
 
-            // No part of this run can match, and to search each would take quadratic time.
+            // Skip the run: no part of it can match, and searching each part would take quadratic time.
             i += Math.Max(0, run.Length - 1) & ~1;
         }
 

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups;
 
-/// <summary>Room for one small payload at a time, so that it needs no array of its own.</summary>
+/// <summary>A reusable buffer for one small payload at a time, which saves an allocation per call.</summary>
 internal sealed class PayloadBuffer
 {
     /// <summary>The largest payload that fits. Thousands of these objects may exist.</summary>
@@ -10,7 +10,7 @@ internal sealed class PayloadBuffer
 
     private byte[] _bytes = [];
 
-    /// <summary>Copies a payload, here or to a new array if it is large.</summary>
+    /// <summary>Copies a payload into this buffer, or into a new array if the payload is large.</summary>
     public ReadOnlyMemory<byte> Copy(ReadOnlySpan<byte> payload)
     {
         if (payload.Length > Limit)
@@ -27,7 +27,7 @@ internal sealed class PayloadBuffer
         return _bytes.AsMemory(0, payload.Length);
     }
 
-    /// <summary>Returns a payload for code that may keep it: a copy if it is here.</summary>
+    /// <summary>Returns a payload that the caller may keep. A payload in this buffer is copied.</summary>
     public ReadOnlyMemory<byte> Detach(ReadOnlyMemory<byte> payload) =>
         MemoryMarshal.TryGetArray(payload, out ArraySegment<byte> part) && part.Array == _bytes
             ? payload.ToArray()

@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>Replaces control characters, which could forge log lines or drive a terminal.</summary>
+/// <summary>Replaces control characters, which could forge log entries or control a terminal.</summary>
 internal static class PrintableText
 {
     public static string From(string text) =>

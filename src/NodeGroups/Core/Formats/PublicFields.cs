@@ -6,10 +6,11 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>Serializes public fields like properties, especially those of tuples.</summary>
-/// <remarks><see cref="JsonSerializerOptions.IncludeFields"/> would refuse types whose properties can be serialized:
-/// those with a field that refers back to its owner, holds no data, or has the name of a property. This omits such
-/// fields.</remarks>
+/// <summary>Adds public fields, especially those of tuples, to reflection-based JSON metadata.</summary>
+/// <remarks>
+/// <see cref="JsonSerializerOptions.IncludeFields"/> would break types that serialize well without it, if a field
+/// refers back to its owner, holds no data, or has the name of a property. This class omits such fields.
+/// </remarks>
 [RequiresUnreferencedCode(ReflectionJson.Message)]
 [RequiresDynamicCode(ReflectionJson.Message)]
 internal static class PublicFields
@@ -20,14 +21,14 @@ internal static class PublicFields
     /// <summary>Adds the public fields of a type to its metadata.</summary>
     public static void Add(JsonTypeInfo type)
     {
-        // Where unknown names are disallowed, nodes without this code would refuse the whole value.
+        // If the type disallows unknown names, nodes that do not serialize fields would reject the whole value.
         if (type.Kind != JsonTypeInfoKind.Object
             || type.UnmappedMemberHandling == JsonUnmappedMemberHandling.Disallow)
         {
             return;
         }
 
-        // A type without properties has always been empty, so no application relies on an omitted field.
+        // Without its fields, a type with no properties would be empty, so no application relies on their omission.
         bool takesAll = type.Properties.Count == 0;
         foreach (FieldInfo field in type.Type.GetFields(BindingFlags.Instance | BindingFlags.Public))
         {
@@ -56,8 +57,9 @@ internal static class PublicFields
 
     /// <summary>Returns whether each value of a type can surely be written and read.</summary>
     /// <param name="type">The type.</param>
-    /// <param name="known">The types seen so far. A type that contains itself may hold a circle, so it is not
-    /// data.</param>
+    /// <param name="known">
+    /// The types seen so far. A type that contains itself may form a cycle, so it is not data.
+    /// </param>
     private static bool IsData(Type type, Dictionary<Type, bool> known)
     {
         type = Nullable.GetUnderlyingType(type) ?? type;

@@ -13,7 +13,7 @@ internal static class ReflectionJson
         "JSON metadata is found by reflection. "
         + "Use the overload that takes JsonTypeInfo in trimmed or natively compiled programs.";
 
-    /// <summary>The one resolver: options share cached metadata only if they have the same one.</summary>
+    /// <summary>The shared resolver. Options share cached metadata only if they have the same resolver.</summary>
     private static readonly DefaultJsonTypeInfoResolver s_resolver = new() { Modifiers = { PublicFields.Add } };
 
     private static readonly JsonSerializerOptions s_defaults =
@@ -25,8 +25,10 @@ internal static class ReflectionJson
         return (JsonTypeInfo<T>)(options is null ? s_defaults : Complete(options)).GetTypeInfo(typeof(T));
     }
 
-    /// <summary>Copies options without a resolver, such as <see cref="JsonSerializerOptions.Web"/>: they belong to the
-    /// application, which may still change them.</summary>
+    /// <summary>
+    /// Adds the resolver to options that have none or the default, such as <see cref="JsonSerializerOptions.Web"/>. The
+    /// options are copied, because the application may still change them.
+    /// </summary>
     private static JsonSerializerOptions Complete(JsonSerializerOptions options) =>
         options.TypeInfoResolver is null
         || (options.IsReadOnly && options.TypeInfoResolver == JsonSerializerOptions.Default.TypeInfoResolver)

@@ -2,18 +2,18 @@ using System.Text;
 
 namespace NodeGroups;
 
-/// <summary>Reads text files in any encoding in which editors save.</summary>
+/// <summary>Reads text files in UTF-8, UTF-16 or UTF-32, and detects the encoding.</summary>
 internal static class TextFile
 {
     private const char Mark = '\ufeff';
 
     /// <summary>Reads a whole file, without a byte order mark.</summary>
-    /// <exception cref="InvalidDataException">The file is no text; the message names the place.</exception>
+    /// <exception cref="InvalidDataException">The file is not valid text. The message names the line.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static string Read(string path) => Decode(File.ReadAllBytes(path));
 
     /// <summary>Decodes the bytes of a file, without a byte order mark.</summary>
-    /// <exception cref="InvalidDataException">They are no text; the message names the place.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not valid text. The message names the line.</exception>
     public static string Decode(byte[] bytes)
     {
         int codePage = CodePageOf(bytes);
@@ -57,8 +57,10 @@ internal static class TextFile
         return (before.Count(static c => c == '\n') + 1, before.Length - before.LastIndexOf('\n'));
     }
 
-    /// <summary>A mark names the encoding. Without one, the zeros of the first characters, which are ASCII in JSON,
-    /// show it.</summary>
+    /// <summary>
+    /// Detects the encoding from the byte order mark, or else from the zero bytes of the first character, which is
+    /// ASCII in JSON.
+    /// </summary>
     private static int CodePageOf(byte[] bytes) => bytes switch
     {
         [0xFF, 0xFE, 0, 0, ..] => 12000,

@@ -4,13 +4,15 @@ using System.Text.Unicode;
 
 namespace NodeGroups;
 
-/// <summary>Reads and measures text that may be invalid.</summary>
+/// <summary>Decodes and measures UTF-8 text that may be invalid.</summary>
 internal static class Utf8Text
 {
     private const int PartLength = 256;
 
     /// <summary>Reads UTF-8 from other nodes and programs. Invalid bytes become U+FFFD.</summary>
-    /// <remarks>For each invalid byte, the decoder of the runtime allocates an array: 32 bytes for one.</remarks>
+    /// <remarks>
+    /// Invalid input bypasses <see cref="Encoding.UTF8"/>, which allocates 32 bytes for each invalid byte.
+    /// </remarks>
     public static string Read(ReadOnlySpan<byte> bytes) =>
         Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : Replace(bytes);
 

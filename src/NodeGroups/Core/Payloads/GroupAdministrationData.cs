@@ -3,11 +3,11 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>A request to define, change or delete a group, on the wire. Only some requests have members.</summary>
+/// <summary>The serialized request to define, change or delete a group. Only some requests have members.</summary>
 internal sealed record GroupRequest(
     GroupName Group, IReadOnlyList<NodeAddress>? Members = null, GroupOptionsData? Options = null);
 
-/// <summary>A view on the wire.</summary>
+/// <summary>The serialized form of a <see cref="GroupView"/>.</summary>
 internal sealed record GroupViewData(GroupName Group, ulong Version, IReadOnlyList<Member> Members)
     : IJsonOnDeserialized
 {

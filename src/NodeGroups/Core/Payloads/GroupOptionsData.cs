@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>The options of a group on the wire: names and numbers.</summary>
+/// <summary>The serialized form of a group's options: the gossip strategy, its parameters and the fan-out.</summary>
 internal sealed record GroupOptionsData(string Strategy, string Parameters, string Fanout)
 {
     /// <summary>Converts options; returns null if they or their strategy contain a function, which cannot be
