@@ -3,10 +3,12 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups;
 
-/// <summary>Ends the start of a host that is stopped while it waits for the cluster.</summary>
-/// <remarks>A hosted service cannot do that by itself. If it throws, the host logs and throws the exception. If it
+/// <summary>Lets a host that is stopped while it is still joining the cluster end its startup cleanly.</summary>
+/// <remarks>
+/// A hosted service cannot end the startup by itself. If it throws, the host logs and rethrows the exception. If it
 /// returns, the host starts the other services without a node, and a web server then throws. So the service never
-/// returns, and a wrapper of the host stops waiting for it.</remarks>
+/// returns, and a wrapper around <see cref="IHost"/> stops waiting for it.
+/// </remarks>
 internal sealed class AbandonedStart
 {
     private readonly TaskCompletionSource _abandoned = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -16,7 +18,7 @@ internal sealed class AbandonedStart
 
     /// <summary>Adds this class, and wraps the host if there is one.</summary>
     /// <param name="services">The services.</param>
-    /// <param name="onHostCreated">Gets the host's container.</param>
+    /// <param name="onHostCreated">Receives the host's service provider.</param>
     public static void AddTo(IServiceCollection services, Action<IServiceProvider> onHostCreated)
     {
         services.AddSingleton(static _ => new AbandonedStart());
@@ -54,8 +56,9 @@ internal sealed class AbandonedStart
             return Task.WhenAny(host.StartAsync(cancellationToken), start._abandoned.Task).Unwrap();
         }
 
-        /// <summary>Stops only the node after an abandoned start: the host would stop services that never
-        /// started.</summary>
+        /// <summary>
+        /// After an abandoned startup, stops only the node. The host would stop services that never started.
+        /// </summary>
         public Task StopAsync(CancellationToken cancellationToken = default) => start.HasHappened
             ? Services.GetRequiredService<NodeStarter>().Shared.StopAsync(hostTimeout: cancellationToken)
             : host.StopAsync(cancellationToken);

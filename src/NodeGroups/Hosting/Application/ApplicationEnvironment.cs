@@ -4,8 +4,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Gives an application's node the variables that a stand-alone host reads. The application's own
-/// configuration and code win over them.</summary>
+/// <summary>
+/// Applies the <c>NODEGROUPS_</c> and <c>NodeGroups__</c> environment variables to the options of an application's
+/// node. The application's configuration and code take precedence.
+/// </summary>
 internal static class ApplicationEnvironment
 {
     /// <summary>Sets the options of the variables, and then those of the application.</summary>
@@ -23,7 +25,8 @@ internal static class ApplicationEnvironment
             problems.AddRange(ReadShort(variables, variable, option, options).Select(problem => (option, problem)));
         }
 
-        // Most configurations include the environment. What they have is read from them, and only once.
+        // Most configurations include the environment variables. Skip the options that they have, so that each is read
+        // only once.
         IConfigurationSection others = variables.ToSection(
             option => option == "Seeds" || sections.Any(section => section[option] is not null));
         if (others.Exists())
@@ -70,7 +73,10 @@ internal static class ApplicationEnvironment
         return problems;
     }
 
-    /// <summary>Seed nodes come last, as code adds to a list, and could not replace those of a variable.</summary>
+    /// <summary>
+    /// Reads the seed nodes if the application has set none. This step comes last, because code adds to the list, and
+    /// so could not override a variable.
+    /// </summary>
     private static void ReadSeeds(NodeVariables variables, NodeOptions options)
     {
         if (options.Seeds.Count > 0 || options.UnreadableSeeds.Any())

@@ -5,9 +5,11 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The node of an application's containers, from before its start to its stop. Every <see cref="StartCause"/>
-/// leads here. Thread-safe.</summary>
-/// <remarks>"A hosted start" in docs/internals/design.md has its states and its path.</remarks>
+/// <summary>
+/// Manages the startup and shutdown of the one node that an application's service providers share. Every
+/// <see cref="StartCause"/> starts the node through this class. Thread-safe.
+/// </summary>
+/// <remarks>See "A hosted start" in docs/internals/design.md for the states and steps.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and a start that is ending uses it.")]
 internal sealed class ApplicationNode
 {
@@ -20,10 +22,12 @@ internal sealed class ApplicationNode
     private readonly LastHandOvers _handOvers = new();
     private readonly ApplicationScopes _scopes = new();
 
-    /// <summary>Is closed while only <see cref="StartCause.Send"/> has started the node.</summary>
+    /// <summary>Holds back all handlers while only <see cref="StartCause.Send"/> has started the node.</summary>
     private readonly HandlerGate _serving = new();
 
-    /// <summary>That of the host's container. Until there is one, that of the container which has started the node.</summary>
+    /// <summary>
+    /// The setup of the host's service provider or, without a host, of the provider that started the node.
+    /// </summary>
     private NodeSetup _setup;
     private HostState _host;
     private volatile ILoggerFactory? _hostLoggers;
@@ -33,7 +37,9 @@ internal sealed class ApplicationNode
     private IDisposable? _exitWatch;
     private volatile bool _hasEnded;
 
-    /// <summary>Why a job's node runs in place of the configured one; null if none does.</summary>
+    /// <summary>
+    /// The error (port or data folder in use) that made a short-lived node replace the configured node; otherwise null.
+    /// </summary>
     private volatile ExceptionDispatchInfo? _displacement;
 
     public ApplicationNode(NodeSetup first)
@@ -42,35 +48,43 @@ internal sealed class ApplicationNode
         _containers.Add(first);
     }
 
-    /// <summary>How far the latest start is. The stop is no state of it, because a stopping node still serves.</summary>
+    /// <summary>
+    /// The state of the latest attempt to start the node. Shutdown is not a state, because a stopping node still
+    /// serves.
+    /// </summary>
     private enum StartState
     {
         NotStarted,
         Joining,
         Running,
 
-        /// <summary>The node of that start has stopped. The next cause tries again.</summary>
+        /// <summary>The attempt has failed, and its node has stopped. The next request to start tries again.</summary>
         Failed,
     }
 
+    /// <summary>How far the application's generic host has progressed.</summary>
     private enum HostState
     {
-        /// <summary>There are only containers, the last of which stops the node.</summary>
+        /// <summary>There is no host. Disposing the last service provider stops the node.</summary>
         None,
 
-        /// <summary>The host's container gives the options and the services, and its disposal stops the node.</summary>
+        /// <summary>
+        /// The host's service provider supplies the options and services, and disposing it stops the node.
+        /// </summary>
         Built,
 
         /// <summary>The host has asked for the start, and will stop the node itself.</summary>
         Started,
     }
 
-    /// <summary>Gets whether the stop has begun.</summary>
+    /// <summary>Gets whether shutdown has started.</summary>
     public bool HasEnded => _hasEnded;
 
     /// <summary>Gets the running node.</summary>
     /// <exception cref="InvalidOperationException">The node has not started.</exception>
-    /// <exception cref="ObjectDisposedException">The container was disposed before the node had started.</exception>
+    /// <exception cref="ObjectDisposedException">
+    /// The service provider was disposed before the node had started.
+    /// </exception>
     public Node Running
     {
         get
@@ -88,8 +102,10 @@ internal sealed class ApplicationNode
         }
     }
 
-    /// <summary>Gets the running node, or the one that is joining: other members may already call its handlers, which need
-    /// the node. Null before and after a start that failed.</summary>
+    /// <summary>
+    /// Gets the node if it is running or joining, because other members can already call a joining node's handlers.
+    /// Null before startup and after a failed startup.
+    /// </summary>
     public Node? Current
     {
         get
@@ -106,7 +122,7 @@ internal sealed class ApplicationNode
 
     private bool HasHost => _host != HostState.None;
 
-    /// <returns>False if the stop has begun.</returns>
+    /// <returns>False if shutdown has started.</returns>
     public bool TryAddContainer(NodeSetup container)
     {
         lock (_lock)
@@ -115,7 +131,9 @@ internal sealed class ApplicationNode
         }
     }
 
-    /// <summary>Stops the node with the host's container, or with the last one if there is no host.</summary>
+    /// <summary>
+    /// Removes a service provider. Stops the node if that provider is the host's, or the last one without a host.
+    /// </summary>
     public Task RemoveContainerAsync(NodeSetup container)
     {
         lock (_lock)
@@ -135,7 +153,10 @@ internal sealed class ApplicationNode
         return StopAsync(hostTimeout: CancellationToken.None);
     }
 
-    /// <summary>Returns what all containers share under a key, and creates it for the first.</summary>
+    /// <summary>
+    /// Returns the object that all service providers share under a key. Every call creates an object, but only the
+    /// first is kept.
+    /// </summary>
     public T GetOrAdd<T>(object key, Func<T> create)
         where T : class
     {
@@ -146,12 +167,16 @@ internal sealed class ApplicationNode
         }
     }
 
-    /// <summary>Returns loggers for something that one container creates for all.</summary>
+    /// <summary>
+    /// Returns a logger factory for a shared object, which switches to the host's log once the host exists.
+    /// </summary>
     public ILoggerFactory FollowHost(ILoggerFactory own) =>
         HasHost || _setup.Lifetime is null ? own : new EarlyLoggerFactory(own, () => _hostLoggers);
 
-    /// <summary>Takes the options and services of the host's container. A node that runs already only gets its
-    /// handlers and its log.</summary>
+    /// <summary>
+    /// Adopts the options and services of the host's service provider. A node that is already running adopts only the
+    /// host's handlers and log.
+    /// </summary>
     public void UseHost(NodeSetup host)
     {
         lock (_lock)
@@ -170,10 +195,12 @@ internal sealed class ApplicationNode
     }
 
     /// <summary>Starts the node unless it has started. After a failure, another call tries again.</summary>
-    /// <param name="container">The container that needs the node.</param>
+    /// <param name="container">The service provider that needs the node.</param>
     /// <param name="cause">The cause.</param>
-    /// <param name="cancellationToken">Cancels waiting. It cancels the start only if that is the application's own
-    /// wish, and not just one of its operations.</param>
+    /// <param name="cancellationToken">
+    /// Cancels waiting. It also cancels the startup if the cause is <see cref="StartCause.Host"/> or
+    /// <see cref="StartCause.Call"/>.
+    /// </param>
     public async Task StartAsync(NodeSetup container, StartCause cause, CancellationToken cancellationToken)
     {
         bool isApplication = cause is StartCause.Host or StartCause.Call;
@@ -192,7 +219,7 @@ internal sealed class ApplicationNode
         {
             if (cause == StartCause.Send && StateOf(_starting) == StartState.Running)
             {
-                // Also after the stop, which the operation reports in its own way.
+                // Return even after shutdown, which the send reports in its own way.
                 return;
             }
 
@@ -241,7 +268,9 @@ internal sealed class ApplicationNode
         }
     }
 
-    /// <summary>Lets the node serve, whatever has started it or will.</summary>
+    /// <summary>
+    /// Enables all handlers and subscribers when the host has started, regardless of what starts the node.
+    /// </summary>
     public void OnApplicationStarted(NodeSetup host)
     {
         UseHost(host);
@@ -254,7 +283,7 @@ internal sealed class ApplicationNode
     }
 
     /// <summary>Waits until a start has succeeded.</summary>
-    /// <exception cref="ObjectDisposedException">The container was disposed before that.</exception>
+    /// <exception cref="ObjectDisposedException">The service provider was disposed first.</exception>
     public async Task WhenStartedAsync(CancellationToken cancellationToken)
     {
         bool hasStarted = await _hasStarted.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -327,8 +356,13 @@ internal sealed class ApplicationNode
         return started;
     }
 
-    /// <summary>Whoever has kept the port or the data folder for so long is no predecessor, but an instance beside which this
-    /// process runs. That is right for a job, and an error for an application that goes on to start.</summary>
+    /// <summary>
+    /// Starts a short-lived node on a free port, because the configured port or data folder has stayed in use.
+    /// </summary>
+    /// <remarks>
+    /// After so long, the other process is not a predecessor that is shutting down, but a running instance. That is
+    /// normal for a short-lived program, and an error if the application later starts its host.
+    /// </remarks>
     private async Task<Node> StartForJobAsync(NodeOptions configured, StartPlan plan, ExceptionDispatchInfo inUse)
     {
         try
@@ -342,7 +376,7 @@ internal sealed class ApplicationNode
         }
         catch (JoinFailedException)
         {
-            // It is no instance, then.
+            // No instance responded, so report the original error.
             inUse.Throw();
             throw;
         }
@@ -377,7 +411,7 @@ internal sealed class ApplicationNode
                     NodeLog.NoTimeToStop(node.Context.Logger);
                 }
 
-                // Subscribers may change a cache, whose notices need the node.
+                // Stop subscribers first: they may change a cache, whose invalidations need the node.
                 await _handlers!.StopAsync(hostTimeout).ConfigureAwait(false);
                 await _handOvers.RunAsync(node, hostTimeout).ConfigureAwait(false);
                 await node.StopAsync(grace: null, hostTimeout).ConfigureAwait(false);
@@ -395,8 +429,10 @@ internal sealed class ApplicationNode
         }
     }
 
-    /// <summary>A job may just return. Its node would then count as crashed, and all caches would clear themselves. A host
-    /// that has started stops the node itself.</summary>
+    /// <summary>
+    /// Stops the node at process exit, unless a started host will stop it. A short-lived program may simply return from
+    /// <c>Main</c>. Its node would then count as crashed, and all caches would clear themselves.
+    /// </summary>
     private void UpdateExitWatch()
     {
         if (_host == HostState.Started)

@@ -2,11 +2,13 @@ using System.Reflection;
 
 namespace NodeGroups;
 
-/// <summary>A build that writes an OpenAPI document starts the application with the settings of its files. That node
-/// must neither wait for a cluster nor disturb one.</summary>
+/// <summary>
+/// Isolates the node when a build runs the application to generate an OpenAPI document. The node has the application's
+/// real settings, but must neither wait for a cluster nor disturb one.
+/// </summary>
 internal static class BuildTimeStart
 {
-    /// <summary>Gets whether this is such a start, by the test that ASP.NET Core documents.</summary>
+    /// <summary>Gets whether a build is running this process, by the check that ASP.NET Core documents.</summary>
     public static bool IsThisProcess => Assembly.GetEntryAssembly()?.GetName().Name == "GetDocument.Insider";
 
     public static void Isolate(NodeOptions options)

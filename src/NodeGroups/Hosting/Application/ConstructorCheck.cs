@@ -4,14 +4,18 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups;
 
-/// <summary>Finds out whether a container has what a type needs, without creating anything: a constructor may do what
-/// only the owner of the work may do.</summary>
+/// <summary>
+/// Checks whether dependency injection can construct a single-instance hosted service, without constructing it. The
+/// constructor may have side effects that only the job's owner may cause.
+/// </summary>
 internal sealed class ConstructorCheck(IServiceCollection services, IServiceProvider provider)
 {
     private readonly IServiceProviderIsService? _known = provider.GetService<IServiceProviderIsService>();
     private readonly Dictionary<Type, bool> _results = [];
 
-    /// <summary>Returns whether a constructor seems to be satisfied. What factories need remains unknown.</summary>
+    /// <summary>
+    /// Returns whether all parameters of some constructor seem resolvable. Factories are not inspected.
+    /// </summary>
     public bool CanCreate([DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type type)
     {
         // A type that needs itself finds the provisional result.

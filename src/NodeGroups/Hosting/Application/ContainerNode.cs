@@ -3,8 +3,11 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The container's <see cref="INode"/>. It exists before the node, to which it forwards each member.</summary>
-/// <remarks>Those of two containers are equal if they share their node.</remarks>
+/// <summary>
+/// The <see cref="INode"/> that dependency injection provides. It is a proxy that can be resolved before the real node
+/// has started.
+/// </summary>
+/// <remarks>The proxies of two service providers are equal if they share a node.</remarks>
 internal sealed class ContainerNode(NodeStarter starter) : INode, INodeParts, IDisposable
 {
     private ApplicationNode Shared => starter.Shared;

@@ -2,9 +2,12 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups;
 
-/// <summary>The loggers of a container that was built before its host. They write to the host's log once there is one,
-/// because an application may add its providers later, or dispose that container. Thread-safe.</summary>
-/// <param name="own">The container's factory.</param>
+/// <summary>
+/// The logger factory of a service provider that was built before the host. Its loggers switch to the host's log once
+/// the host exists, because the application may add logging providers later, or dispose the early service provider.
+/// Thread-safe.
+/// </summary>
+/// <param name="own">The early service provider's factory.</param>
 /// <param name="findHost">Returns the host's factory; null while there is no host.</param>
 internal sealed class EarlyLoggerFactory(ILoggerFactory own, Func<ILoggerFactory?> findHost) : ILoggerFactory
 {
@@ -13,7 +16,7 @@ internal sealed class EarlyLoggerFactory(ILoggerFactory own, Func<ILoggerFactory
 
     public void AddProvider(ILoggerProvider provider) => (findHost() ?? own).AddProvider(provider);
 
-    /// <summary>Does nothing: both factories belong to their containers.</summary>
+    /// <summary>Does nothing: both factories belong to their service providers.</summary>
     public void Dispose()
     {
     }

@@ -1,17 +1,23 @@
 namespace NodeGroups;
 
-/// <summary>The options for the short-lived node of a job. A job has the settings of production, and may run beside an
-/// instance. So its node takes nothing that the instance has, and offers nothing.</summary>
+/// <summary>Derives the options for the node of a short-lived program, such as a migration.</summary>
+/// <remarks>
+/// Such a program has the production settings, and may run on the same machine as an instance. So its node uses none of
+/// the instance's ports or files, and offers no handlers, services or tags.
+/// </remarks>
 internal static class JobOptions
 {
-    /// <summary>The time to join, and the time to hand over. A job must end even if no instance runs.</summary>
+    /// <summary>
+    /// The timeout for joining, and for publishing queued messages. The program must exit even if no instance is
+    /// running.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     public static NodeOptions From(NodeOptions configured)
     {
         NodeOptions options = configured.Copy();
 
-        // The copy has it among its sources.
+        // The copy already has the file among its sources of seed nodes.
         options.SeedsFile = null;
         options.Listen = options.Listen.WithPort(0);
         options.Advertise = options.Advertise?.WithPort(0);

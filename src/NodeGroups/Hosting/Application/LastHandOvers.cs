@@ -3,10 +3,15 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Lets integrations publish what they have queued, before their container's node ends. Thread-safe.</summary>
+/// <summary>
+/// Runs the callbacks with which integrations, such as caches, publish their queued messages before the application's
+/// node shuts down. Thread-safe.
+/// </summary>
 internal sealed class LastHandOvers
 {
-    /// <summary>The time in which a console's logger writes a line, on a thread that does not keep the process alive.</summary>
+    /// <summary>
+    /// The time that the console logger gets to write an entry. Its thread does not keep the process alive.
+    /// </summary>
     private static readonly TimeSpan s_logTime = TimeSpan.FromMilliseconds(250);
 
     private readonly ConcurrentQueue<Func<INode?, CancellationToken, Task>> _handOvers = new();
@@ -14,7 +19,7 @@ internal sealed class LastHandOvers
 
     public void Add(Func<INode?, CancellationToken, Task> handOver) => _handOvers.Enqueue(handOver);
 
-    /// <summary>Hands over to a running node. Never throws.</summary>
+    /// <summary>Runs the callbacks on a running node. Never throws.</summary>
     public async Task RunAsync(Node node, CancellationToken hostTimeout)
     {
         if (_handOvers.IsEmpty)
@@ -28,7 +33,9 @@ internal sealed class LastHandOvers
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Hands over to a short-lived node, because the application's own has never run. Never throws.</summary>
+    /// <summary>
+    /// Runs the callbacks on a short-lived node, because the application's node has never run. Never throws.
+    /// </summary>
     public async Task RunWithoutNodeAsync(NodeSetup setup, CancellationToken hostTimeout)
     {
         if (_handOvers.IsEmpty || !setup.Options.NamesOtherNodes)
@@ -54,7 +61,7 @@ internal sealed class LastHandOvers
         await node.StopAsync(grace: JobOptions.Patience, hostTimeout).ConfigureAwait(false);
     }
 
-    /// <summary>Lets a warning reach the log of a process that exits.</summary>
+    /// <summary>Delays the exit of the process briefly if a warning still has to reach the log.</summary>
     public Task WaitForLogAsync(TimeProvider clock) => _hasFailed ? Task.Delay(s_logTime, clock) : Task.CompletedTask;
 
     private static void LogNotHandedOver(NodeOptions options, Exception cause)
@@ -64,7 +71,9 @@ internal sealed class LastHandOvers
         NodeLog.NotHandedOver(options.LoggerFactory.CreateLogger(LogCategories.Node), cause.Message, unexpected);
     }
 
-    /// <summary>Calls each function once. An integration that queues more afterwards adds it again.</summary>
+    /// <summary>
+    /// Calls and removes each callback. An integration that queues more messages adds its callback again.
+    /// </summary>
     private Task CallAsync(Node? node, CancellationToken over)
     {
         List<Func<INode?, CancellationToken, Task>> due = [];

@@ -2,11 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Names a node after its machine, which is a container's or pod's own name, and its port: so nodes with one
-/// configuration can be told apart, and a restarted one keeps its name.</summary>
+/// <summary>
+/// Derives a node's default name from its machine (or container or pod) and its port. Nodes with the same configuration
+/// thus get different names, and a restarted node keeps its name.
+/// </summary>
 internal static class MachineName
 {
-    /// <summary>Returns for example <c>orders-0:7400</c>, or the machine's name alone for a node at any port.</summary>
+    /// <summary>Returns a name such as <c>orders-0:7400</c>, or only the machine's name if the port is 0.</summary>
     public static string For(string machine, NodeAddress listen)
     {
         string name = new([.. machine.Select(static letter => NameRules.IsValid($"a{letter}") ? letter : '-')]);

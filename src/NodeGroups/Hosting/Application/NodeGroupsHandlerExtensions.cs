@@ -163,7 +163,7 @@ public static class NodeGroupsHandlerExtensions
             scopes => new ScopedHandler<TService, TRequest, TReply>(method, handler, scopes) { Gate = scopes.Started, SkipsHistory = true }));
     }
 
-    /// <summary>Lets the host's start fail if there is no node.</summary>
+    /// <summary>Makes the host's startup fail if no node is registered.</summary>
     private static IServiceCollection RequireNode(IServiceCollection services)
     {
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNodeService>());

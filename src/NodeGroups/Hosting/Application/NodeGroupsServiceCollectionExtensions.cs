@@ -148,14 +148,16 @@ public static class NodeGroupsServiceCollectionExtensions
         return options;
     }
 
-    /// <summary>Finds what <c>Configure&lt;NodeOptions&gt;</c> registers. Applying it could give a running program
-    /// another key, cluster or transport than its peers of 0.1.1752 or older, which ignore it.</summary>
+    /// <summary>
+    /// Returns whether a registration comes from <c>Configure&lt;NodeOptions&gt;</c>, which is ignored. Nodes of
+    /// 0.1.1752 or older ignore it too, so applying it could change the key, cluster or transport during an upgrade.
+    /// </summary>
     private static bool IsOptionsSetup(ServiceDescriptor service) =>
         service.ServiceType == typeof(IConfigureOptions<NodeOptions>)
         || service.ServiceType == typeof(IPostConfigureOptions<NodeOptions>);
 }
 
-/// <summary>The options that one call of <c>AddNodeGroups</c> sets.</summary>
+/// <summary>The options callback of one call of <c>AddNodeGroups</c>.</summary>
 internal sealed record NodeOptionsSetup(Action<IServiceProvider, NodeOptions> Configure);
 
 /// <summary>The configuration that one call of <c>AddNodeGroups</c> reads.</summary>

@@ -3,9 +3,11 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups;
 
-/// <summary>A hosted service that needs the container's node before other services start. Whichever of them comes first
-/// starts it.</summary>
-/// <param name="services">The container.</param>
+/// <summary>
+/// The base class of hosted services that need the node before other services start. The first such service starts the
+/// node.
+/// </summary>
+/// <param name="services">The service provider.</param>
 /// <param name="user">The method that has registered the service, for the error if there is no node.</param>
 internal abstract class NodeLifecycleService(IServiceProvider services, string user) : IHostedLifecycleService
 {
@@ -13,13 +15,13 @@ internal abstract class NodeLifecycleService(IServiceProvider services, string u
 
     protected NodeStarter Starter { get; } = FindStarter(services, user);
 
-    /// <exception cref="InvalidOperationException">The container has no node.</exception>
+    /// <exception cref="InvalidOperationException">No node is registered.</exception>
     public static NodeStarter FindStarter(IServiceProvider services, string user) =>
         services.GetService<NodeStarter>() ?? throw new InvalidOperationException(
             $"{user} needs a node, but none is registered. Add the line "
             + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));");
 
-    /// <summary>Starts the node and this service. If the host stops meanwhile, its start ends here.</summary>
+    /// <summary>Starts the node and this service. If the host is stopped meanwhile, its startup is abandoned.</summary>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         try
@@ -36,7 +38,10 @@ internal abstract class NodeLifecycleService(IServiceProvider services, string u
         }
     }
 
-    /// <summary><c>WebHost</c> and decorators of <see cref="IHostedService"/> know no earlier step.</summary>
+    /// <summary>
+    /// A fallback: <c>WebHost</c> and decorators of <see cref="IHostedService"/> never call
+    /// <see cref="StartingAsync"/>.
+    /// </summary>
     public Task StartAsync(CancellationToken cancellationToken) => _hasStarted ? Task.CompletedTask : StartingAsync(cancellationToken);
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;

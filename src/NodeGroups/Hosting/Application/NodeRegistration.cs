@@ -3,10 +3,13 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Gives each container that is built from one collection of services its node. Thread-safe.</summary>
-/// <remarks>Applications call <c>BuildServiceProvider</c> beside their host. With a node for each container, the second
-/// would find its port taken, gossiped calls would run twice, and FusionCache, which makes one cache for all containers,
-/// would use a node that never starts. So the containers of a host share one. Without a host, each has its own.</remarks>
+/// <summary>Assigns a node to each service provider that is built from one service collection. Thread-safe.</summary>
+/// <remarks>
+/// Some applications call <c>BuildServiceProvider</c> in addition to building their host. With a node for each
+/// provider, the second node would find its port in use, gossiped calls would run twice, and FusionCache, which creates
+/// one cache for all providers, would use a node that never starts. So the providers of a host share one node. Without
+/// a host, each provider has its own node.
+/// </remarks>
 internal sealed class NodeRegistration
 {
     private readonly Lock _lock = new();
@@ -14,7 +17,7 @@ internal sealed class NodeRegistration
     private ApplicationNode? _shared;
     private volatile IServiceProvider? _host;
 
-    /// <summary>Records which container is the host's.</summary>
+    /// <summary>Records which service provider is the host's.</summary>
     public void OnHostCreated(IServiceProvider host)
     {
         _host = host;
@@ -34,7 +37,7 @@ internal sealed class NodeRegistration
 
     public NodeStarter CreateStarter(NodeSetup setup)
     {
-        // An application that loads its data before Run must not skip the changes since then.
+        // An application may load its data before Run, so messages since the registration must not count as history.
         if (setup.Plan.Platform == ProcessPlatform.Instance)
         {
             setup.Options.RegisteredAt = _registeredAt;
@@ -62,18 +65,20 @@ internal sealed class NodeRegistration
             shared.UseHost(setup);
         }
 
-        // Not through a hosted service, which tests remove. Only the host's container ever reports this.
+        // Do not use a hosted service, because tests remove those. Only the host's provider raises this event.
         lifetime.ApplicationStarted.Register(() => shared.OnApplicationStarted(setup));
         return new NodeStarter(shared, setup);
     }
 
-    /// <summary>Lets the host's container have the node before another one that comes after it.</summary>
-    /// <returns>Whether a container is the host's.</returns>
+    /// <summary>
+    /// Ensures that the host's service provider gets the node before any provider that is built later.
+    /// </summary>
+    /// <returns>Whether <paramref name="services"/> is the host's provider.</returns>
     private bool PrepareHost(IServiceProvider services)
     {
         try
         {
-            // A container may be wrapped, so it is known by one of its singletons.
+            // A service provider may be wrapped, so identify it by one of its singletons.
             if (_host?.GetService<AbandonedStart>() == services.GetRequiredService<AbandonedStart>())
             {
                 return true;

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups;
 
-/// <summary>What one container would start its node with.</summary>
-/// <param name="services">The container.</param>
-/// <param name="options">The options, whose handlers may use that container.</param>
+/// <summary>The services, options and start plan with which one service provider would start the node.</summary>
+/// <param name="services">The service provider.</param>
+/// <param name="options">The options, whose handlers may use that provider.</param>
 internal sealed class NodeSetup(IServiceProvider services, NodeOptions options)
 {
     public IServiceProvider Services => services;
@@ -14,6 +14,6 @@ internal sealed class NodeSetup(IServiceProvider services, NodeOptions options)
 
     public StartPlan Plan { get; } = services.GetService<StartPlan>() ?? new StartPlan();
 
-    /// <summary>Gets the lifetime of the host from whose services the container was built; null if there is none.</summary>
+    /// <summary>Gets the host's lifetime; null if the provider was not built from a host's services.</summary>
     public IHostApplicationLifetime? Lifetime { get; } = services.GetService<IHostApplicationLifetime>();
 }

@@ -6,7 +6,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Acts as the host of an application's service, for as long as this node owns its name.</summary>
+/// <summary>
+/// Implements <c>AddHostedServiceOnOne</c>: creates and runs the application's hosted service while this node is the
+/// owner, and stops it when ownership ends.
+/// </summary>
 internal sealed class OnOneService(
     IServiceProvider services, GroupName name, OwnerOptions? options, Func<IServiceProvider, IHostedService> create)
     : BackgroundService
@@ -14,13 +17,15 @@ internal sealed class OnOneService(
     private readonly INode _node = services.GetService<INode>() ?? throw new InvalidOperationException(
         $"The hosted service '{name}' needs a node, but none is registered. Call AddNodeGroups.");
 
-    /// <summary>Completes when the host's time to stop is over.</summary>
+    /// <summary>
+    /// Completes when this service's <c>StopAsync</c> has stopped waiting, as at the host's shutdown timeout.
+    /// </summary>
     private readonly TaskCompletionSource _hostHurries = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Gets whether the container seems to have all that the service needs.</summary>
+    /// <summary>Gets whether all dependencies of the service seem to be registered.</summary>
     public required bool SeemsCreatable { get; init; }
 
-    /// <summary>Gets the service's type if the container has another object of it; otherwise null.</summary>
+    /// <summary>Gets the service's type if it is also registered for dependency injection; otherwise null.</summary>
     public required Type? AlsoInContainer { get; init; }
 
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -32,7 +37,7 @@ internal sealed class OnOneService(
 
         if (!SeemsCreatable)
         {
-            // The container has the last word, and its exception names what is missing.
+            // The check can be wrong, so try to create the service. The exception names what is missing.
             await UseInScopeAsync(static (_, _) => Task.CompletedTask).ConfigureAwait(false);
         }
 
@@ -105,7 +110,7 @@ internal sealed class OnOneService(
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            // The service has to move or end.
+            // The service is moving to another node, or the application is shutting down.
         }
     }
 
@@ -118,7 +123,7 @@ internal sealed class OnOneService(
         Task stopping = StopStepsAsync(service, limit.Token);
         if (await Task.WhenAny(stopping, _hostHurries.Task).ConfigureAwait(false) != stopping)
         {
-            // The exception of a callback counts as one of the stop.
+            // An exception from a cancellation callback counts as a failure to stop.
             await steps.RunAsync(limit.CancelAsync).ConfigureAwait(false);
         }
 

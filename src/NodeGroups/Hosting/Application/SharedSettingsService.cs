@@ -5,8 +5,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Applies the shared settings before hosted services start, and follows them until those have
-/// stopped.</summary>
+/// <summary>
+/// Applies the cluster's shared settings to the configuration before hosted services start, and keeps them up to date
+/// until those services have stopped.
+/// </summary>
 internal sealed class SharedSettingsService(
     IServiceProvider services,
     SharedSections sections,
@@ -20,7 +22,7 @@ internal sealed class SharedSettingsService(
     private KeyWatcher[] _watchers = [];
     private Task _following = Task.CompletedTask;
 
-    /// <summary>Lets a reload end before the container, whose services it uses, is disposed.</summary>
+    /// <summary>Waits for a running reload, which uses the service provider, before the provider is disposed.</summary>
     public override async Task StoppedAsync(CancellationToken cancellationToken)
     {
         Dispose();

@@ -1,10 +1,14 @@
 namespace NodeGroups;
 
-/// <summary>What starts a container's node: the host, or else the first operation that cannot wait for it.</summary>
+/// <summary>
+/// What triggered the startup of an application's node: the host, or an operation that needs the node earlier.
+/// </summary>
 internal enum StartCause
 {
-    /// <summary>A hub's send or the like. The application may still migrate its data, so the node serves none of its
-    /// handlers and writes no ready file.</summary>
+    /// <summary>
+    /// A SignalR send or a similar operation. The application may still be migrating its data, so the node runs none of
+    /// its handlers and writes no ready file.
+    /// </summary>
     Send,
 
     /// <summary>The first use of the distributed cache.</summary>

@@ -2,8 +2,10 @@ using System.Runtime.ExceptionServices;
 
 namespace NodeGroups;
 
-/// <summary>Collects the exceptions of steps that must all run. In a <c>finally</c> block, the exception of a clean-up
-/// would replace the exception that led to it. Not thread-safe.</summary>
+/// <summary>
+/// Collects the exceptions of steps that must all run. With <c>finally</c> blocks, an exception during cleanup would
+/// replace the original exception. Not thread-safe.
+/// </summary>
 internal sealed class StepFailures
 {
     private readonly List<Exception> _exceptions = [];

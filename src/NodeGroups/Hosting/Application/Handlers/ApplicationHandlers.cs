@@ -3,14 +3,16 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The handlers and subscribers that an application has registered in its container, on one node.
-/// Thread-safe.</summary>
+/// <summary>
+/// Attaches the handlers and subscribers that an application registered for dependency injection to a node, and runs
+/// the subscribers. Thread-safe.
+/// </summary>
 /// <param name="node">The node, which need not have joined yet.</param>
-/// <param name="scopes">What they run in.</param>
+/// <param name="scopes">Creates their scopes.</param>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and the loops that are ending use it.")]
 internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
 {
-    /// <summary>As long as running handlers have at the stop of a node without a host.</summary>
+    /// <summary>The time that subscribers get to finish if there is no host. Handlers get the same time.</summary>
     private static readonly TimeSpan s_stopLimit = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -52,7 +54,9 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
         }
     }
 
-    /// <summary>Adds those of a container. If another container has come before, this one's services take over.</summary>
+    /// <summary>
+    /// Adds the handlers and subscribers of a service provider. All later scopes come from this provider.
+    /// </summary>
     public void Add(IServiceProvider services, NodeOptions options)
     {
         scopes.Use(services);
@@ -86,7 +90,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
         }
     }
 
-    /// <summary>Cancels the subscribers, and waits for the messages that they have. Never throws.</summary>
+    /// <summary>Cancels the subscribers, and waits until they finish their current messages. Never throws.</summary>
     /// <param name="hostTimeout">Ends the wait. Without it, that takes at most two seconds.</param>
     public async Task StopAsync(CancellationToken hostTimeout)
     {
@@ -106,7 +110,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
             exception => NodeLog.StopFailed(node.Context.Logger, "a cancellation callback of a subscriber", exception));
         if (hostTimeout.IsCancellationRequested)
         {
-            // None has had the time to end, so none is to blame.
+            // The subscribers have had no time to finish, so none is reported as late.
             return;
         }
 
@@ -126,7 +130,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
         await scopes.Started.Opened.WaitAsync(stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!stop.IsCancellationRequested)
         {
-            // The host's start has done this, unless a test has removed the hosted services.
+            // The host's startup has already joined the group, unless a test has removed the hosted services.
             await node.Context.Loops.ObserveAsync("joining the group of a subscriber", JoinAsync(group)).ConfigureAwait(false);
         }
 
@@ -147,7 +151,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
 
         async Task JoinOnceAsync()
         {
-            // Only a member of the cluster can take the options that the group has there.
+            // Join the cluster first, so that the node adopts the group's existing options.
             await node.Runtime.Joined.Task.WaitAsync(_stop.Token).ConfigureAwait(false);
             await node.JoinAsync(group, options: null, _stop.Token).ConfigureAwait(false);
         }

@@ -2,18 +2,20 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>What the handlers and subscribers of an application run in. Thread-safe.</summary>
+/// <summary>
+/// Creates the dependency injection scopes in which an application's handlers and subscribers run. Thread-safe.
+/// </summary>
 internal sealed class ApplicationScopes
 {
     private volatile IServiceScopeFactory? _factory;
 
-    /// <summary>Gets the gate that opens when the application's start has ended.</summary>
+    /// <summary>Gets the gate that opens when the application has finished starting.</summary>
     public HandlerGate Started { get; } = new();
 
-    /// <summary>Takes all further scopes from a container.</summary>
+    /// <summary>Creates all later scopes from this service provider.</summary>
     public void Use(IServiceProvider services) => _factory = services.GetRequiredService<IServiceScopeFactory>();
 
-    /// <returns>Null if the container is being disposed, which it refuses scopes for before it stops its node.</returns>
+    /// <returns>Null if the service provider is being disposed. It refuses scopes before it stops its node.</returns>
     public AsyncServiceScope? TryCreate()
     {
         try

@@ -3,10 +3,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Knows when a subscriber's <c>OnLoss</c> is due. For one loop that reads messages, and one that reports losses.</summary>
-/// <remarks>A loss stays open until an <c>OnLoss</c> has returned that started after the messages which were waiting at the
-/// loss. Those can be older than what a reload finds, and would undo it. A first call comes before them all the same, because a
-/// full buffer can take minutes.</remarks>
+/// <summary>
+/// Decides when to call a subscriber's <c>OnLoss</c> callback after messages were missed. One loop that reads messages
+/// and one loop that reports losses may use it.
+/// </summary>
+/// <remarks>
+/// Messages that were queued at the time of a loss can be older than the data that <c>OnLoss</c> reloads, and would
+/// overwrite that data. Waiting for them first could take minutes. So <c>OnLoss</c> is called at once, and again after
+/// those messages are processed. The loss is pending until that second call succeeds.
+/// </remarks>
 internal sealed class OpenLoss(Subscription subscription)
 {
     private static readonly TimeSpan s_firstPause = TimeSpan.FromSeconds(1);
@@ -14,16 +19,18 @@ internal sealed class OpenLoss(Subscription subscription)
 
     private readonly Lock _lock = new();
 
-    /// <summary>The counts that the latest call was told.</summary>
+    /// <summary>The counts that were reported to the latest call.</summary>
     private LossCounts _reported;
 
-    /// <summary>Those that the latest call was told which has returned.</summary>
+    /// <summary>The counts that were reported to the latest successful call.</summary>
     private LossCounts _handled;
     private TimeSpan _pause = s_firstPause;
     private long _messagesDone;
     private long _endOfBacklog;
 
-    /// <summary>The warnings that only ask for the second call. They must not cause a third one.</summary>
+    /// <summary>
+    /// The number of loss warnings raised only to trigger the second call. They must not trigger a third.
+    /// </summary>
     private long _repetitions;
 
     /// <summary>The counts without those warnings, as of the latest call.</summary>

@@ -3,13 +3,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>One call of <c>AddNodeGroupsHandler</c>.</summary>
+/// <summary>A handler that was registered with <c>AddNodeGroupsHandler</c>.</summary>
 /// <param name="Method">The method's name.</param>
 /// <param name="Service">The handler's service.</param>
 /// <param name="Create">Creates the handler for a node.</param>
 internal sealed record HandlerRegistration(string Method, Type Service, Func<ApplicationScopes, Handler> Create);
 
-/// <summary>A handler that gets a service from a scope of its own.</summary>
+/// <summary>A call handler that resolves its service from a new dependency injection scope for each call.</summary>
 internal sealed class ScopedHandler<TService, TRequest, TReply>(
     RpcMethod<TRequest, TReply> method,
     Func<TService, TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler,

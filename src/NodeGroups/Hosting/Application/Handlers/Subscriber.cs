@@ -5,7 +5,7 @@ using NodeGroups.Delivery;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>One call of <c>AddNodeGroupsSubscriber</c>.</summary>
+/// <summary>A subscriber that was registered with <c>AddNodeGroupsSubscriber</c>.</summary>
 /// <param name="topic">The topic's name.</param>
 /// <param name="group">The group.</param>
 /// <param name="service">The subscriber's service.</param>
@@ -17,17 +17,19 @@ internal abstract class SubscriberRegistration(string topic, GroupName group, Ty
 
     public Type Service => service;
 
-    /// <summary>Subscribes at once.</summary>
+    /// <summary>Creates the subscription, which buffers messages until the subscriber runs.</summary>
     public abstract ISubscriber Subscribe(NodeContext context, ApplicationScopes scopes);
 }
 
-/// <summary>A subscriber that has its subscription.</summary>
+/// <summary>An application's subscriber that is attached to its subscription and ready to run.</summary>
 internal interface ISubscriber
 {
-    /// <summary>Passes the messages on until the token is cancelled or the node stops. Never fails.</summary>
+    /// <summary>
+    /// Delivers messages to the subscriber until the token is cancelled or the node stops. Never fails.
+    /// </summary>
     Task RunAsync(CancellationToken stop);
 
-    /// <summary>Reports that the node stops without waiting for it any longer.</summary>
+    /// <summary>Logs that the node shuts down without waiting any longer for the subscriber.</summary>
     void OnAbandoned();
 }
 
@@ -47,8 +49,10 @@ internal sealed class SubscriberRegistration<TService, T>(
     }
 }
 
-/// <summary>Passes the messages and losses of a subscription to a service, one at a time and each in a scope of its
-/// own.</summary>
+/// <summary>
+/// Delivers a subscription's messages and loss reports to an application's service, one at a time, each in a new
+/// dependency injection scope.
+/// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no handle.")]
 internal sealed class Subscriber<TService, T>(
     Subscription<T> subscription,
@@ -58,7 +62,10 @@ internal sealed class Subscriber<TService, T>(
     ApplicationScopes scopes) : ISubscriber
     where TService : notnull
 {
-    /// <summary>The time between two lines about losses. None is left out, so the last one has the totals.</summary>
+    /// <summary>
+    /// The minimum time between two log entries about losses. Entries are delayed instead of suppressed, so the last
+    /// entry has the totals.
+    /// </summary>
     private static readonly TimeSpan s_lossPause = TimeSpan.FromSeconds(1);
 
     private readonly SemaphoreSlim _turn = new(1);
@@ -67,7 +74,7 @@ internal sealed class Subscriber<TService, T>(
 
     public async Task RunAsync(CancellationToken stop)
     {
-        // The log has a loop of its own, because OnLoss waits for a message, which may hang.
+        // Losses are logged in a separate loop, because OnLoss waits for the current message, which may hang.
         await Task.WhenAll(
             context.Loops.RunAsync("logging a subscriber's missed messages", () => LogLossesAsync(stop), stop),
             context.Loops.RunAsync(
@@ -95,7 +102,7 @@ internal sealed class Subscriber<TService, T>(
         }
     }
 
-    /// <summary>A method of its own, so that no activity stays current for the next message.</summary>
+    /// <summary>A separate method, so that the activity does not stay current for the next message.</summary>
     private async Task ReceiveAsync(Rumor<T> message, CancellationToken stop)
     {
         Activity? activity = Traces.StartSubscriber(subscription.Topic.Name, message.Id, message.TraceContext);
@@ -127,7 +134,7 @@ internal sealed class Subscriber<TService, T>(
     {
         while (options.OnLoss is { } onLoss && await _loss.WaitAsync(stop).ConfigureAwait(false))
         {
-            // The report is taken when the call has its turn, so that it has all losses until then.
+            // Take the report only when the call holds the lock, so that it includes all losses until then.
             ValueTask<Exception?> call = CallAsync((service, loss, token) => onLoss(service, loss.Take(), token), _loss, stop);
             if (await call.ConfigureAwait(false) is { } exception)
             {
@@ -141,7 +148,9 @@ internal sealed class Subscriber<TService, T>(
         }
     }
 
-    /// <returns>The exception of the application's code; null if there was none, or only the stop has caused it.</returns>
+    /// <returns>
+    /// The application's exception; null if there was none, or if it is the cancellation at shutdown.
+    /// </returns>
     private async ValueTask<Exception?> CallAsync<TArgument>(
         Func<TService, TArgument, CancellationToken, Task> function, TArgument argument, CancellationToken stop)
     {

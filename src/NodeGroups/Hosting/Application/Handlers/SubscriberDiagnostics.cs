@@ -3,7 +3,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The log lines and metrics of one subscriber: 1220 to 1229. Never throws. Thread-safe.</summary>
+/// <summary>The metrics and log entries (1220 to 1229) of one subscriber. Never throws. Thread-safe.</summary>
 internal sealed partial class SubscriberDiagnostics
 {
     private const long NoCall = long.MinValue;
@@ -38,7 +38,9 @@ internal sealed partial class SubscriberDiagnostics
 
     public void OnCallEnded() => Volatile.Write(ref _callStart, NoCall);
 
-    /// <summary>Names each call that hangs, once. A timer for each call would cost more than a quick message does.</summary>
+    /// <summary>
+    /// Logs each hanging call once. It polls, because a timer per call would cost more than a quick message.
+    /// </summary>
     public async Task WatchCallsAsync(Func<int> countUnread, CancellationToken stop)
     {
         long named = NoCall;
@@ -86,7 +88,9 @@ internal sealed partial class SubscriberDiagnostics
         }
     }
 
-    /// <summary>No warning, because under a steady stream each deployment would cause one.</summary>
+    /// <summary>
+    /// Logs unread messages as information. Under steady traffic, every deployment would cause a warning.
+    /// </summary>
     public void OnStopped(int unread)
     {
         if (unread > 0)
