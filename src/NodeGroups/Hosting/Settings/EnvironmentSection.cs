@@ -3,8 +3,10 @@ using Microsoft.Extensions.Primitives;
 
 namespace NodeGroups.Processes;
 
-/// <summary>A section of a configuration that only the environment has, as applications read it: two underscores stand
-/// for a colon.</summary>
+/// <summary>
+/// A read-only configuration section over values from environment variables, whose names have been converted to
+/// configuration paths.
+/// </summary>
 internal sealed class EnvironmentSection(string path, Dictionary<string, string?> settings) : IConfigurationSection
 {
     public string Path => path;

@@ -2,7 +2,9 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups;
 
-/// <summary>Reads launch profiles from an application's configuration, without reflection.</summary>
+/// <summary>
+/// Reads the launch profiles for child nodes from an application's configuration, without reflection.
+/// </summary>
 internal static class LaunchProfileReader
 {
     private static readonly Dictionary<string, Func<NodeProcessOptions, string, NodeProcessOptions>> s_settings =

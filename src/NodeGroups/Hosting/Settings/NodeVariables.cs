@@ -4,8 +4,14 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>The variables that application, stand-alone host and command read. Each option has a long spelling, such as
-/// <c>NodeGroups__ClusterId</c>, and the most common ones a short one, such as <c>NODEGROUPS_CLUSTER</c>.</summary>
+/// <summary>
+/// Reads a node's options from environment variables, and warns of misspelt variables. Applications, the stand-alone
+/// host and the CLI use it.
+/// </summary>
+/// <remarks>
+/// Each option has a long spelling, such as <c>NodeGroups__ClusterId</c>. The most common options also have a short
+/// spelling, such as <c>NODEGROUPS_CLUSTER</c>.
+/// </remarks>
 internal sealed class NodeVariables
 {
     private const string Root = OptionsReader.Usual;
@@ -17,7 +23,9 @@ internal sealed class NodeVariables
         (SecurityChoice.AllowInsecurePeersVariable, "Security:AllowInsecurePeers"),
     ];
 
-    /// <summary>Words of the host's arguments and of other products, with the option that they stand for.</summary>
+    /// <summary>
+    /// Names from the host's arguments and from other products, with the option that each stands for.
+    /// </summary>
     private static readonly (string Word, string Option)[] s_synonyms =
     [
         ("Port", "Listen"), ("Ip", "Listen"), ("ListenAddress", "Listen"), ("AdvertiseAddress", "Advertise"),
@@ -56,7 +64,7 @@ internal sealed class NodeVariables
                 + "Set only one of them.");
     }
 
-    /// <summary>Gets the short spellings with their options, but for those of <see cref="SecurityChoice"/>.</summary>
+    /// <summary>Gets the short spellings with their options, except those of <see cref="SecurityChoice"/>.</summary>
     public static IReadOnlyList<(string Variable, string Option)> Short { get; } =
     [
         ("NODEGROUPS_NAME", "Name"),
@@ -66,14 +74,16 @@ internal sealed class NodeVariables
         ("NODEGROUPS_SEEDS", "Seeds"),
     ];
 
-    /// <summary>Gets a sentence for each variable that does not have the effect that it seems to have.</summary>
+    /// <summary>Gets a warning for each variable that does not have the effect that it seems to have.</summary>
     public IReadOnlyList<string> Warnings => _warnings;
 
-    /// <summary>Gets the same for a program without an application's configuration, which alone reads the variables
-    /// with a prefix of .NET.</summary>
+    /// <summary>
+    /// Gets the warnings for a program without .NET configuration. They also cover variables with a .NET prefix, which
+    /// only such a configuration reads.
+    /// </summary>
     public IReadOnlyList<string> WarningsWithoutConfiguration => [.. _warnings, .. _prefixed];
 
-    /// <summary>Describes a key in a variable whose value logs and errors would show.</summary>
+    /// <summary>Returns the error for a cluster key in a variable whose value would appear in logs.</summary>
     public static string DescribeKey(string variable) =>
         $"{variable} contains a cluster key, which would appear in logs. "
         + $"Set the key in {SecurityChoice.KeyVariable} instead.";
@@ -85,7 +95,9 @@ internal sealed class NodeVariables
     /// <summary>Reads a short spelling; null if it is not set, or empty.</summary>
     public string? ReadShort(string variable) => _read(variable)?.Trim() is { Length: > 0 } text ? text : null;
 
-    /// <summary>Reads an option of one text in either spelling, the short one first; null if it is not set.</summary>
+    /// <summary>
+    /// Reads a single-valued option in either spelling, the short spelling first; null if it is not set.
+    /// </summary>
     public (string Variable, string Text)? Find(string option)
     {
         string? variable = Short.FirstOrDefault(one => one.Option == option).Variable;
@@ -99,7 +111,7 @@ internal sealed class NodeVariables
         _long.Any(one => IsAtOrBelow(one.Key, $"{Root}:{option}") && !string.IsNullOrWhiteSpace(one.Value));
 
     /// <summary>Returns the long spellings as a section of a configuration.</summary>
-    /// <param name="isOverridden">Returns whether another place sets an option, which is left out then.</param>
+    /// <param name="isOverridden">Returns whether an option is set elsewhere, and so must be omitted.</param>
     public IConfigurationSection ToSection(Func<string, bool> isOverridden) => new EnvironmentSection(
         Root,
         _long.Where(one => !isOverridden(OptionOf(one.Key))).ToDictionary(StringComparer.OrdinalIgnoreCase));
@@ -110,7 +122,7 @@ internal sealed class NodeVariables
     private static bool IsAtOrBelow(string path, string section) =>
         $"{path}:".StartsWith($"{section}:", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Returns the words by which people may mean an option, with the variable to write.</summary>
+    /// <summary>Returns the names that users may try for an option, each with the correct variable.</summary>
     private static IEnumerable<(string Word, string Variable)> FindWords(bool suggestsLong)
     {
         (string Variable, string Option)[] shorts = [.. Short, .. s_security];
@@ -145,7 +157,7 @@ internal sealed class NodeVariables
         bool isLong = path.StartsWith($"{Root}:", StringComparison.OrdinalIgnoreCase);
         if (isLong && OptionsReader.IsSetting(OptionOf(path)))
         {
-            // Errors name the section as the manual does, in whatever case the variable has it.
+            // Normalize the casing, so that errors spell the section as the manual does.
             _long[path.Replace($"{Root}:Security:", $"{Root}:Security:", StringComparison.OrdinalIgnoreCase)] = value;
         }
         else if (MisspeltVariables.Describe(name, _read, FindWords(isLong)) is { } warning)

@@ -5,16 +5,18 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Reads the options of a node from an application's configuration, without reflection. Each mistake becomes a
-/// problem of the options, so that all stop the start together.</summary>
+/// <summary>
+/// Reads a node's options from an application's configuration, without reflection. Mistakes are collected in the
+/// options, so that startup reports all of them at once.
+/// </summary>
 internal sealed class OptionsReader(NodeOptions options)
 {
-    /// <summary>The section of the options in documents.</summary>
+    /// <summary>The name of the configuration section that the manual uses.</summary>
     public const string Usual = "NodeGroups";
 
     private const string StrategyPath = "GroupDefaults:Strategy";
 
-    /// <summary>The settings that are one text.</summary>
+    /// <summary>The settings that have a single value.</summary>
     private static readonly Dictionary<string, Action<NodeOptions, string>> s_settings =
         new(StringComparer.OrdinalIgnoreCase)
         {
@@ -104,12 +106,12 @@ internal sealed class OptionsReader(NodeOptions options)
         options.ConfiguredValues = new(section, NodeOptionsValidator.FindInvalid(options), options.ConfiguredValues);
     }
 
-    /// <summary>Sets an option of one text from a setting with another name.</summary>
+    /// <summary>Sets a single-valued option from a setting with another name.</summary>
     public static void ReadOne(
         string option, IConfigurationSection setting, NodeOptions options, List<string> problems) =>
         SettingText.Read(setting, text => s_settings[option](options, text), problems);
 
-    /// <summary>Returns the paths of all options, but for those in lists.</summary>
+    /// <summary>Returns the paths of all options, except those in lists.</summary>
     public static IEnumerable<string> FindPaths() =>
     [
         .. s_settings.Keys,
@@ -117,8 +119,10 @@ internal sealed class OptionsReader(NodeOptions options)
         .. s_parts.SelectMany(static one => one.Value.FindPaths().Select(below => $"{one.Key}:{below}")),
     ];
 
-    /// <summary>Returns whether a path is that of an option. All below <c>Security</c> counts, as a mistake there has
-    /// to stop the start.</summary>
+    /// <summary>
+    /// Returns whether a path names an option. Every path below <c>Security</c> counts, because a mistake there must
+    /// make startup fail.
+    /// </summary>
     public static bool IsSetting(string path) =>
         s_settings.ContainsKey(path) || s_parts.ContainsKey(path)
         || path.StartsWith("Security:", StringComparison.OrdinalIgnoreCase)
@@ -126,10 +130,12 @@ internal sealed class OptionsReader(NodeOptions options)
         || path.StartsWith("Processes:LaunchProfiles:", StringComparison.OrdinalIgnoreCase)
         || FindPaths().Contains(path, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns the path of a section that does not exist, and that of a similar one with options beside it;
-    /// null if there is none.</summary>
+    /// <summary>
+    /// If the section does not exist, returns its path and the path of a similarly named sibling that has options.
+    /// Otherwise returns null.
+    /// </summary>
     /// <param name="configuration">The section.</param>
-    /// <param name="all">The application's configuration; null if the container has none.</param>
+    /// <param name="all">The application's configuration; null if none is registered.</param>
     public static (string Missing, string Similar)? FindMisspelt(IConfiguration configuration, IConfiguration? all)
     {
         if (all is null || configuration is not IConfigurationSection section || section.Exists())
@@ -189,8 +195,10 @@ internal sealed class OptionsReader(NodeOptions options)
         }
     }
 
-    /// <summary>Reads a strategy of the library or the name of one of the application. Code adds the latter only after
-    /// the configuration is read, so it is looked up when it is needed.</summary>
+    /// <summary>
+    /// Reads a built-in gossip strategy, or the name of a custom strategy. Code adds custom strategies after the
+    /// configuration is read, so the name is resolved on first use.
+    /// </summary>
     private void ReadStrategy(string place, string text)
     {
         try
@@ -208,8 +216,9 @@ internal sealed class OptionsReader(NodeOptions options)
         }
     }
 
-    /// <summary>Returns whether a setting is a variable of the environment. A configuration that is no section can have
-    /// all of them.</summary>
+    /// <summary>
+    /// Returns whether a setting is an environment variable. A root configuration can contain all of them.
+    /// </summary>
     private static bool IsFromEnvironment(IConfigurationSection setting) =>
         setting.Value is { } text && Environment.GetEnvironmentVariable(setting.Key) == text;
 
@@ -220,7 +229,7 @@ internal sealed class OptionsReader(NodeOptions options)
             ? value
             : throw new FormatException($"'{text}' is not one of {string.Join(", ", Enum.GetNames<TEnum>())}.");
 
-    /// <summary>A section or list with a reader of its own.</summary>
+    /// <summary>A configuration section or list that has its own reader.</summary>
     /// <param name="Read">Reads it into the options, and adds a sentence for each mistake.</param>
     /// <param name="FindPaths">Returns the paths of its settings.</param>
     private sealed record Part(

@@ -5,11 +5,13 @@ using Microsoft.Extensions.Configuration;
 
 namespace NodeGroups;
 
-/// <summary>Reads immutable settings from a configuration, by the JSON in which a parent sends them to its
-/// children.</summary>
+/// <summary>
+/// Reads the immutable membership, gossip and transport settings from a configuration. It uses the JSON metadata with
+/// which a parent sends these settings to its children.
+/// </summary>
 internal static class SettingsReader
 {
-    /// <summary>The metadata with the names of the properties.</summary>
+    /// <summary>JSON metadata that keeps the property names as they are declared.</summary>
     private static readonly SettingsJson s_json = new(new JsonSerializerOptions());
 
     /// <summary>Returns the paths of all settings.</summary>
@@ -21,8 +23,10 @@ internal static class SettingsReader
             value.Value is JsonObject nested ? FindIn(nested, $"{path}{value.Key}:") : [path + value.Key]);
     }
 
-    /// <summary>Returns the settings with those of a section. Adds a problem for each that is unknown or cannot be
-    /// read.</summary>
+    /// <summary>
+    /// Returns a copy of the settings with a section's values applied. Adds a problem for each unknown or invalid
+    /// value.
+    /// </summary>
     public static T Read<T>(IConfigurationSection section, T settings, List<string> problems)
     {
         JsonTypeInfo<T> type = TypeOf<T>();

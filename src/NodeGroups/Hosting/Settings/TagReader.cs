@@ -13,7 +13,7 @@ internal static class TagReader
             SettingNames.DescribeValue(section, $"have a setting for each tag, such as {section.Key}:role"));
         ReadBelow(section, string.Empty);
 
-        // A name can have colons, at which a configuration starts a section.
+        // A tag's name can contain colons, which the configuration treats as nested sections.
         void ReadBelow(IConfigurationSection part, string prefix)
         {
             foreach (IConfigurationSection child in part.GetChildren())
