@@ -5,10 +5,10 @@ using NodeGroups.Runtime;
 namespace NodeGroups.Processes;
 
 /// <summary>
-/// Runs a child node. It reads its options from the parent, reports when it is ready, and stops at the parent's request
-/// or end.
+/// Runs a child node. It reads the node's options from the parent, reports when the node is ready, and stops when the
+/// parent requests it or exits.
 /// </summary>
-/// <param name="input">Messages of the parent. They end with the parent.</param>
+/// <param name="input">The messages from the parent. The stream ends when the parent exits.</param>
 /// <param name="output">Messages to the parent.</param>
 /// <param name="host">The program's options.</param>
 /// <param name="inherit">Sets options that a child in the parent's process shares; null in a process of its
@@ -16,7 +16,7 @@ namespace NodeGroups.Processes;
 internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions host, Action<NodeOptions>? inherit)
     : IDisposable
 {
-    /// <summary>The error of a program that no node has started.</summary>
+    /// <summary>The error for a program that has the child's switch, but was not started by a parent node.</summary>
     public const string NotAStart =
         "The parent sent no options that this version of NodeGroups can read. The argument "
         + $"{HostProgram.SpawnedSwitch} is only for programs that a parent node starts.";
@@ -38,7 +38,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
         using CancellationTokenRegistration terminated = terminate.UnsafeRegister(_ => Background.Cancel(_stop), null);
         try
         {
-            // So the parent can explain an early exit.
+            // The greeting lets the parent explain an early exit.
             Send(ChildMessage.Greeting);
             return await ServeAsync(_stop.Token).ConfigureAwait(false);
         }
@@ -67,7 +67,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
     {
         _aborted = true;
 
-        // The node comes first: cancelling would let it leave in order.
+        // Abort the node first, because cancelling would let it leave gracefully.
         _node?.Abort();
         Background.Cancel(_stop);
     }
@@ -102,7 +102,9 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
         }
     }
 
-    /// <summary>Writes the error to standard error, too, for people who typed the switch.</summary>
+    /// <summary>
+    /// Parses the parent's first message. An error also goes to standard error, in case a person typed the switch.
+    /// </summary>
     private ChildStart ReadStart(string? line)
     {
         ChildStart? start = line is null ? null : ChildStartFormat.Instance.FromLine(line);
@@ -160,7 +162,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
         }
     }
 
-    /// <summary>Writes a message on a new line, as the program may have left one open.</summary>
+    /// <summary>Writes a message on a new line, because the program's own output may not have ended its line.</summary>
     private void Write(string message)
     {
         try

@@ -4,11 +4,13 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Writes the warnings and errors of a host.</summary>
+/// <summary>Writes the warnings and errors of a stand-alone host or child node to standard error.</summary>
 internal static class ErrorOutput
 {
-    /// <summary>Writes a line if that is possible. An exception would replace the exit code, which is all that is left
-    /// to tell the cause; in a container's process 1 it would be a crash.</summary>
+    /// <summary>
+    /// Writes a line, and ignores I/O errors. An exception would replace the exit code, which is the only remaining
+    /// sign of the cause, and would crash process 1 of a container.
+    /// </summary>
     /// <param name="writer">The program's writer; null for standard error.</param>
     /// <param name="line">The text.</param>
     public static void WriteLine(TextWriter? writer, string line)

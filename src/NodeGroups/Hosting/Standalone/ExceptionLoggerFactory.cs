@@ -2,17 +2,24 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The log of a host whose program has set none. It forwards the entries that have an exception,
-/// and the counts of those that were suppressed. Thread-safe.</summary>
+/// <summary>
+/// The fallback log of a stand-alone host or child node whose program has set no logger. It forwards only entries with
+/// an exception, and the counts of suppressed entries. Thread-safe.
+/// </summary>
 /// <remarks>Other entries are dropped, because every child would repeat what its parent logs about the
 /// cluster.</remarks>
 /// <param name="write">Receives the entries. It may block, because a node logs in the background.</param>
 internal sealed class ExceptionLoggerFactory(Action<ChildLogEntry> write) : ILoggerFactory
 {
-    /// <summary>Counts the lines of any category that the node's log queue has dropped.</summary>
+    /// <summary>
+    /// The log event that counts the entries which the node's log queue has dropped, in any category.
+    /// </summary>
     private const int LinesLost = 1022;
 
-    /// <summary>Counts failed handlers together with refused calls, which can use up the whole rate limit.</summary>
+    /// <summary>
+    /// The log event that counts suppressed handler failures and refused calls. Refused calls can use up the shared
+    /// rate limit, and so hide every exception.
+    /// </summary>
     private const int FailedCallsLeftOut = 1301;
 
     private readonly HashSet<string> _categoriesWithExceptions = [];
@@ -41,7 +48,10 @@ internal sealed class ExceptionLoggerFactory(Action<ChildLogEntry> write) : ILog
         }
     }
 
-    /// <summary>A count in a category without exceptions is about other warnings, such as failed dials.</summary>
+    /// <summary>
+    /// Returns whether a log event may count suppressed exceptions. In a category that has had no exception, a count is
+    /// about other warnings, such as failed dials.
+    /// </summary>
     private bool MayCountExceptions(string category, EventId eventId)
     {
         lock (_categoriesWithExceptions)

@@ -3,7 +3,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Reads the command line of a host. Arguments override the configuration.</summary>
+/// <summary>Reads the command line of a stand-alone host. Arguments override the configuration.</summary>
 internal static class HostArguments
 {
     private const string KeyAsArgument =
@@ -51,8 +51,9 @@ internal static class HostArguments
 
     private static IEnumerable<HostSetting> Declared => HostSettings.All.Where(static one => one.Argument is not null);
 
-    /// <summary>Returns what to print if the arguments request the help or a new cluster key; null if they are for a
-    /// node.</summary>
+    /// <summary>
+    /// Returns the text to print for <c>--help</c> or <c>--create-key</c>; null if a node should run.
+    /// </summary>
     public static string? Answer(IReadOnlyList<string> args) =>
         args.Any(static one => one is "--help" or "-h") ? Usage
         : args is [CreateKey] ? $"{ClusterSecurity.CreateKey()}{Environment.NewLine}"

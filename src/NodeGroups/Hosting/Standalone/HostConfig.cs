@@ -5,8 +5,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The JSON configuration of a stand-alone host. As in an appsettings.json, it can have comments, trailing
-/// commas, numbers as text and names in any case. Unknown and duplicate names are errors.</summary>
+/// <summary>
+/// Reads the JSON configuration of a stand-alone host. Like appsettings.json, it allows comments, trailing commas,
+/// quoted numbers and names in any case. Unknown and duplicate names are errors.
+/// </summary>
 /// <param name="text">The JSON.</param>
 /// <param name="folder">The folder of its file; null if it is an argument.</param>
 internal sealed class HostConfig(byte[] text, string? folder)
@@ -114,7 +116,10 @@ internal sealed class HostConfig(byte[] text, string? folder)
         }
     }
 
-    /// <summary>Lets a relative path start from the file's folder. Other settings stay as they are.</summary>
+    /// <summary>
+    /// Resolves a relative path against the configuration file's folder, except for a file that exists only in the
+    /// working folder. Other settings are unchanged.
+    /// </summary>
     private string ResolvePath(string name, string given) => HostSettings.Get(name).Kind switch
     {
         _ when string.IsNullOrWhiteSpace(given) => given,
@@ -179,7 +184,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
         }
     }
 
-    /// <summary>Returns the settings of an object by their usual names.</summary>
+    /// <summary>Returns the settings of an object, with their names in the declared casing.</summary>
     private IEnumerable<(string Name, JsonElement Value)> ReadObject(
         JsonElement element, string path, IReadOnlyCollection<string> known)
     {
@@ -201,7 +206,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
         }
     }
 
-    /// <summary>Reads a text, also one typed without quotes: a number, true or false. Null is empty.</summary>
+    /// <summary>Reads a string, number or Boolean as text. Null becomes an empty string.</summary>
     private string ReadText(JsonElement value, string path) => value.ValueKind switch
     {
         JsonValueKind.String => value.GetString()!,
@@ -213,7 +218,9 @@ internal sealed class HostConfig(byte[] text, string? folder)
     private HostStartException Bad(JsonElement value, string path, string problem) =>
         Bad($"{Locate(value, path)()} {problem}");
 
-    /// <summary>Returns a function that describes the place of a value. Only errors call it, as it is slow.</summary>
+    /// <summary>
+    /// Returns a function that describes a value's line and column. It is slow, so only errors call it.
+    /// </summary>
     private Func<string> Locate(JsonElement value, string path)
     {
         _ = text.AsSpan().Overlaps(JsonMarshal.GetRawUtf8Value(value), out int offset);

@@ -3,13 +3,15 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Reads the settings of a stand-alone host from the environment. They override its configuration, and
-/// arguments override them. Children do not read them: their parent decides.</summary>
+/// <summary>
+/// Reads a stand-alone host's settings from environment variables. Variables override the configuration file, and
+/// arguments override variables. A child node gets these settings from its parent instead.
+/// </summary>
 internal static class HostEnvironment
 {
     private const string Listen = "NODEGROUPS_LISTEN";
 
-    /// <summary>The options that the host has settings of its own for.</summary>
+    /// <summary>Maps each node option to the host's settings that set it.</summary>
     private static readonly Dictionary<string, string[]> s_settings = HostSettings.All
         .Where(static one => one.Option is not null)
         .GroupBy(static one => one.Option!, static one => one.Name)
@@ -24,7 +26,7 @@ internal static class HostEnvironment
         ("NODEGROUPS_START", "--start"), ("NODEGROUPS_STDIN", "--stdin"),
     ];
 
-    /// <summary>Returns a sentence for each variable that does not have the effect that it seems to have.</summary>
+    /// <summary>Returns a warning for each variable that does not have the effect that it seems to have.</summary>
     public static IReadOnlyList<string> FindWarnings(NodeVariables variables) =>
     [
         .. variables.WarningsWithoutConfiguration,
@@ -32,13 +34,15 @@ internal static class HostEnvironment
             .Select(static one => MisspeltVariables.Suggest(one.Variable, $"the argument {one.Argument}")),
     ];
 
-    /// <summary>Adds the short spellings, and removes the settings that long ones override. An empty text counts as
-    /// none.</summary>
+    /// <summary>
+    /// Adds the variables with a short spelling to the settings, and removes the settings that a long spelling
+    /// overrides. Empty values are ignored.
+    /// </summary>
     /// <param name="settings">The settings of the configuration.</param>
     /// <param name="typed">The settings that arguments give.</param>
     /// <param name="variables">The variables.</param>
     /// <returns>The long spellings that neither a short one nor an argument overrides.</returns>
-    /// <exception cref="HostStartException">A variable has a key, or no address.</exception>
+    /// <exception cref="HostStartException">A variable contains a cluster key or an invalid address.</exception>
     public static IConfigurationSection Read(
         HostSettings settings, IReadOnlyCollection<string> typed, NodeVariables variables)
     {

@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The node that a host starts, with its groups and start action.</summary>
+/// <summary>Describes the node that a stand-alone host or child starts: its options, groups and start action.</summary>
 /// <param name="Options">The node's options.</param>
 /// <param name="Groups">The groups that the node enters.</param>
 /// <param name="StartAction">The name of the start action; null for none.</param>
@@ -11,7 +11,9 @@ namespace NodeGroups.Processes;
 internal sealed record HostPlan(
     NodeOptions Options, IReadOnlyList<GroupStart> Groups, string? StartAction, string? StartArgument)
 {
-    /// <summary>How long a child awaits its introduction, as many children may start together.</summary>
+    /// <summary>
+    /// How long a child waits for its parent to announce it to the cluster. Many children may start together.
+    /// </summary>
     private static readonly TimeSpan s_quietLimit = TimeSpan.FromSeconds(30);
 
     /// <summary>Gets how the node is started.</summary>
@@ -20,8 +22,10 @@ internal sealed record HostPlan(
     /// <summary>Gets the parent's group defaults; null if they cannot be sent.</summary>
     public GroupOptionsData? GroupDefaults { get; private init; }
 
-    /// <summary>Gets whether the options come from a person. Then an unknown name is a wrong argument, and strategies
-    /// have no parameters.</summary>
+    /// <summary>
+    /// Gets whether a person wrote the options, as opposed to a parent node. If so, an unknown name is a usage error,
+    /// and strategies have no parameters.
+    /// </summary>
     public bool IsTyped { get; init; }
 
     /// <summary>Gets whether the end of standard input stops the node.</summary>

@@ -1,29 +1,31 @@
 namespace NodeGroups.Processes;
 
-/// <summary>How the texts of a <see cref="HostSetting"/> are given.</summary>
+/// <summary>The kinds of value that a setting of the stand-alone host can have.</summary>
 internal enum HostSettingKind
 {
-    /// <summary>One text, which replaces an earlier one.</summary>
+    /// <summary>A single value, which replaces an earlier value.</summary>
     Text,
 
-    /// <summary>Its argument has no value.</summary>
+    /// <summary>A Boolean whose argument takes no value.</summary>
     Flag,
 
-    /// <summary>Its argument can be repeated, and each text adds to the earlier ones.</summary>
+    /// <summary>A list. Each repetition of the argument adds a value.</summary>
     List,
 
-    /// <summary>A file to read, which may lie beside the configuration.</summary>
+    /// <summary>A file to read. A relative path in a configuration file is tried in that file's folder first.</summary>
     File,
 
-    /// <summary>A folder to write to. In a configuration, a relative path starts from that one's folder.</summary>
+    /// <summary>
+    /// A folder to write to. In a configuration file, a relative path starts from that file's folder.
+    /// </summary>
     Folder,
 }
 
 /// <summary>Declares a setting of the stand-alone host.</summary>
 /// <param name="Name">Its name in the configuration.</param>
-/// <param name="Syntax">Its argument with a word for the value; null if it has none.</param>
-/// <param name="Option">The option of an application, whose variables set it, too; null for none.</param>
-/// <param name="Kind">How its texts are given.</param>
+/// <param name="Syntax">Its argument with a placeholder for the value; null if it has no argument.</param>
+/// <param name="Option">The node option whose environment variables also set it; null for none.</param>
+/// <param name="Kind">The kind of its value.</param>
 internal sealed record HostSetting(
     string Name, string? Syntax, string? Option = null, HostSettingKind Kind = HostSettingKind.Text)
 {
@@ -31,7 +33,7 @@ internal sealed record HostSetting(
 
     public string Help { get; init; } = string.Empty;
 
-    /// <summary>Gets what a text must be, for errors.</summary>
+    /// <summary>Gets the rule that errors quote, such as "must be true or false".</summary>
     public required string Rule { get; init; }
 
     public required Action<HostSettings, string> Read { get; init; }

@@ -3,8 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Processes;
 
-/// <summary>The settings of a stand-alone host, wherever they are given. They are read when all are known, so a wrong
-/// one that another overrides does no harm.</summary>
+/// <summary>
+/// Collects a stand-alone host's settings from its configuration, environment and arguments. Values are parsed only at
+/// the end, so an invalid value does no harm if it is overridden.
+/// </summary>
 internal sealed partial class HostSettings
 {
     private readonly List<Given> _given = [];
@@ -15,8 +17,10 @@ internal sealed partial class HostSettings
     private bool _watchesInput;
     private Given? _emptyKeyFile;
 
-    /// <summary>Adds seed nodes, a group or a tag, or sets another setting in place of what was given before. As in
-    /// an application, white space around a text does not count, and an empty text sets nothing.</summary>
+    /// <summary>
+    /// Adds a value to a list setting, or replaces the value of any other setting. As in an application, values are
+    /// trimmed, and an empty value sets nothing.
+    /// </summary>
     /// <param name="name">The setting's name in the configuration.</param>
     /// <param name="text">The text.</param>
     /// <param name="locate">Returns the argument, the variable or the place in the configuration, for an error.</param>
@@ -63,7 +67,7 @@ internal sealed partial class HostSettings
             OptionsReader.Read(variables, _options);
         }
 
-        // An empty key file must not leave the node without encryption. Reading it fails.
+        // An empty path for the key file must not silently disable encryption. Add it, so that reading fails.
         if (_emptyKeyFile is not null && !hasKeyVariable && _options.ConfiguredSecurity?.Security is null
             && !_given.Exists(static one => one.Name == KeyFile))
         {
@@ -120,6 +124,6 @@ internal sealed partial class HostSettings
         _groups.Add(new GroupStart(group, options, Members: null));
     }
 
-    /// <summary>A text of a setting, with the code that reads it.</summary>
+    /// <summary>An unparsed value of a host's setting, with its source and the code that parses it.</summary>
     private sealed record Given(string Name, string Text, Func<string> Locate, Action<HostSettings, string> Read);
 }

@@ -5,7 +5,10 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Starts a host's node: joins the cluster, runs the program's actions, then joins the groups.</summary>
+/// <summary>
+/// Starts the node of a stand-alone host or child: joins the cluster, runs the program's start actions, and then joins
+/// the groups.
+/// </summary>
 internal static class HostStart
 {
     /// <exception cref="HostStartException">The node did not start. Nothing is left running.</exception>
@@ -59,8 +62,10 @@ internal static class HostStart
         }
     }
 
-    /// <summary>Describes an unexpected error by its innermost exception. The outer ones, of a type initializer for
-    /// example, only state the place.</summary>
+    /// <summary>
+    /// Describes an unexpected error by its innermost exception. Outer exceptions, such as that of a type initializer,
+    /// only say where it occurred.
+    /// </summary>
     public static string Explain(Exception exception) =>
         ExceptionText.Describe(exception.GetBaseException());
 
@@ -92,7 +97,7 @@ internal static class HostStart
         }
         catch (NodeOptionsException exception)
         {
-            // All problems in one line, as the last line has to name the cause. Arguments have been checked before.
+            // Join the problems, because the last line must name the cause. The arguments were checked earlier.
             throw new HostStartException(NodeExitCode.Usage, string.Join(" ", exception.Problems), exception)
             {
                 IsOfArguments = false,

@@ -1,12 +1,14 @@
 namespace NodeGroups.Processes;
 
-/// <summary>A host's node did not start; carries the exit code.</summary>
+/// <summary>Thrown when the node of a stand-alone host or child fails to start. It carries the exit code.</summary>
 internal sealed class HostStartException(int exitCode, string message, Exception? cause = null)
     : Exception(message, cause)
 {
     public int ExitCode { get; } = exitCode;
 
-    /// <summary>Gets whether a list of the arguments helps: one of them is wrong, not a file or a variable.</summary>
+    /// <summary>
+    /// Gets whether an argument is wrong, as opposed to a file or variable. If so, the usage is printed.
+    /// </summary>
     public bool IsOfArguments { get; init; } = exitCode == NodeExitCode.Usage;
 
     /// <summary>Gets whether the program's own code threw the inner exception.</summary>

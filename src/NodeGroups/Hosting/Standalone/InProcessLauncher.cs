@@ -3,7 +3,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Runs the whole of a child, the same code as in a process, over pipes in memory.</summary>
+/// <summary>
+/// Runs a child node inside the parent's process. The child runs the same code as in its own process, but communicates
+/// over in-memory pipes.
+/// </summary>
 internal sealed class InProcessLauncher(NodeHostOptions host) : INodeLauncher
 {
     public ValueTask<LaunchedNode> LaunchAsync(NodeLaunch launch, CancellationToken cancellationToken = default)

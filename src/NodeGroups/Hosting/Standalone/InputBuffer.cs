@@ -1,6 +1,8 @@
 namespace NodeGroups.Processes;
 
-/// <summary>Passes bytes from a thread that may block to one asynchronous reader, in bounded memory.</summary>
+/// <summary>
+/// A bounded stream that passes standard input from a blocking reader thread to one asynchronous reader.
+/// </summary>
 /// <remarks>A pipe of <c>System.IO.Pipelines</c> would do, but each child process would have to load and compile
 /// it.</remarks>
 internal sealed class InputBuffer : Stream

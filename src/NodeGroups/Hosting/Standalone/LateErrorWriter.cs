@@ -2,8 +2,10 @@ using System.Text;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Writes to <see cref="Console.Error"/>, but opens it only for the first text: finding out a terminal's
-/// encoding would delay the start of a child.</summary>
+/// <summary>
+/// Writes to <see cref="Console.Error"/>, but opens it only at the first write, because detecting the terminal's
+/// encoding would delay a child node's startup.
+/// </summary>
 internal sealed class LateErrorWriter : TextWriter
 {
     public override Encoding Encoding => Console.Error.Encoding;

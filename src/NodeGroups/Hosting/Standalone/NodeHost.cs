@@ -26,13 +26,13 @@ public static class NodeHost
     {
         ArgumentNullException.ThrowIfNull(args);
 
-        // With other arguments, the caller is not this program's Main but, for example, a test.
+        // If the arguments differ, the caller is not this program's Main but, for example, a test.
         bool isMain = args.SequenceEqual(Environment.GetCommandLineArgs().Skip(1));
         HostProgram.IsThisProgram |= isMain;
         bool isSpawned = args.Contains(HostProgram.SpawnedSwitch);
         if (isMain && isSpawned)
         {
-            // As early as can be: what is started before belongs to the parent's group.
+            // Do this early, because processes that are started before it belong to the parent's process group.
             ProcessGroup.Create();
         }
 
@@ -170,7 +170,7 @@ public static class NodeHost
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            // The process that started this one reads exit codes, not the runtime's abort.
+            // Return an exit code, which the starting process can interpret, instead of letting the runtime abort.
             ErrorOutput.Write(error, exception);
             ErrorOutput.WriteLine(error, $"error: {HostStart.Explain(exception)}");
             return NodeExitCode.Failure;
@@ -201,7 +201,7 @@ public static class NodeHost
         LineReader lines = new(input, OutputPump.LineBytesLimit);
         while (await lines.ReadAsync(CancellationToken.None).ConfigureAwait(false) is not null)
         {
-            // What is written is not for the node; only the end counts.
+            // Ignore the input. Only its end matters.
         }
 
         Background.Cancel(stop);

@@ -3,8 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Reads standard input on a thread of its own, so that a busy thread pool does not delay it. The system
-/// closes the pipe when the parent's process ends. If this process is still running after a limit, it is killed.
+/// <summary>
+/// Detects that the parent process has exited, which closes standard input, and kills this process if it is still
+/// running 4 seconds later. A dedicated thread reads the input, so that a busy thread pool cannot delay it.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The buffer holds only memory, and lives as long as the process.")]
 internal sealed class ParentWatch

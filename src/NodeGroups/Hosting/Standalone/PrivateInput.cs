@@ -2,13 +2,15 @@ using Microsoft.Win32.SafeHandles;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Keeps the pipe from the parent private. Programs that this process starts inherit standard input, and could
-/// read the node's messages.</summary>
+/// <summary>
+/// Keeps the programs that a child node starts from inheriting its standard input. They could otherwise read the
+/// parent's messages to the node.
+/// </summary>
 internal static class PrivateInput
 {
     private const int Input = 0;
 
-    /// <summary>Returns standard input. On Unix, it is empty for others from now on.</summary>
+    /// <summary>Returns standard input. On Unix, all other readers get <c>/dev/null</c> from then on.</summary>
     public static Stream Take()
     {
         // Whether the console's stream has a descriptor of its own depends on the version of .NET.
@@ -17,7 +19,7 @@ internal static class PrivateInput
             return Console.OpenStandardInput();
         }
 
-        // File would delay the start of a child by two milliseconds.
+        // The File class would delay a child's startup by two milliseconds.
         int nothing = SystemCalls.OpenToRead(in "/dev/null\0"u8[0]);
         if (nothing > Input)
         {

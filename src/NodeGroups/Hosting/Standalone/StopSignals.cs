@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Stops a host's node at a signal: SIGTERM, Ctrl-C, a closed terminal.</summary>
+/// <summary>Shuts down a stand-alone host or child node on SIGTERM, on Ctrl-C, or when its terminal closes.</summary>
 /// <param name="stop">Cancelled at the first signal.</param>
 /// <param name="endsAfterHandler">Whether the system ends this process when the handler of a signal that cannot be
 /// refused returns, as Windows does.</param>
@@ -16,8 +16,10 @@ internal sealed class StopSignals(CancellationTokenSource stop, bool endsAfterHa
     private readonly List<PosixSignalRegistration> _registrations = [];
     private volatile bool _isHurried;
 
-    /// <summary>How long the node may take to leave: less than the ten seconds that service managers and containers
-    /// usually wait, and less than a handler may take where the process ends after it.</summary>
+    /// <summary>
+    /// The time for a graceful shutdown. It is below the 10 seconds that service managers and containers usually allow,
+    /// or below the 5 seconds that Windows allows a signal handler.
+    /// </summary>
     public TimeSpan Grace => TimeSpan.FromSeconds(_isHurried ? 4 : 8);
 
     /// <summary>Listens to the signals of this process.</summary>
@@ -33,14 +35,16 @@ internal sealed class StopSignals(CancellationTokenSource stop, bool endsAfterHa
         // was ignored when this process started, for example by nohup.
         signals.Add(PosixSignal.SIGHUP, signals.Terminate);
 
-        // On Windows Ctrl-C reaches parent and children alike, and the parent decides when its children stop. On Unix
-        // they have groups of their own: a sender of this signal means the child.
+        // On Windows, Ctrl-C reaches the parent and its children, and the parent decides when the children stop. On
+        // Unix, each child has its own process group, so the signal is meant for the child.
         signals.Add(
             PosixSignal.SIGINT, isSpawned && isWindows ? static signal => signal.Cancel = true : signals.Interrupt);
         return signals;
     }
 
-    /// <summary>Lets the node leave, and returns when it has where the process ends then.</summary>
+    /// <summary>
+    /// Starts the shutdown. If the process ends when this handler returns, also waits for the shutdown.
+    /// </summary>
     public void Terminate(PosixSignalContext signal)
     {
         _isHurried = endsAfterHandler;
@@ -51,7 +55,7 @@ internal sealed class StopSignals(CancellationTokenSource stop, bool endsAfterHa
         }
     }
 
-    /// <summary>The node has left.</summary>
+    /// <summary>Signals that the node has shut down, and unregisters the signal handlers.</summary>
     public void Dispose()
     {
         _left.TrySetResult();
@@ -62,7 +66,7 @@ internal sealed class StopSignals(CancellationTokenSource stop, bool endsAfterHa
     {
         signal.Cancel = true;
 
-        // The host may have ended: nothing waits for a handler that runs when its registration is disposed.
+        // The host may already have ended, because disposing a registration does not wait for a running handler.
         Background.Cancel(stop);
     }
 
