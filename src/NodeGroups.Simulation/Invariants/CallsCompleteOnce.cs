@@ -2,7 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Every call ends exactly once, and before its time-out unless the caller is paused.</summary>
+/// <summary>
+/// The invariant that every call completes exactly once, and by its timeout unless the caller is paused.
+/// </summary>
 internal sealed class CallsCompleteOnce : IInvariant
 {
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(1);

@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Every sent message can be decoded to the same kind for the same receiver, and encodes to the same bytes
-/// again.</summary>
+/// <summary>
+/// The invariant that every sent message decodes to the same type and receiver, and encodes to the same bytes again.
+/// </summary>
 internal sealed class CodecRoundTrip : IInvariant
 {
     public string Name => "codec round trip";

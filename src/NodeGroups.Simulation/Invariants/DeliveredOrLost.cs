@@ -3,7 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>No process both delivers a rumor and reports it as lost, and none reports a rumor twice.</summary>
+/// <summary>
+/// The invariant that no process both delivers a rumor and reports it as lost, or reports it as lost twice.
+/// </summary>
 internal sealed class DeliveredOrLost : IInvariant
 {
     private readonly Dictionary<(NodeId Receiver, GroupName Group, NodeId Origin), Numbers> _streams = [];
@@ -58,7 +60,7 @@ internal sealed class DeliveredOrLost : IInvariant
 
     private sealed record Numbers(Ranges Delivered, Ranges Lost);
 
-    /// <summary>A set of numbers. It stays small when they are added in order.</summary>
+    /// <summary>A set of sequence numbers, stored as ranges. It stays small when they are added in order.</summary>
     private sealed class Ranges
     {
         private readonly List<(ulong First, ulong Last)> _ranges = [];

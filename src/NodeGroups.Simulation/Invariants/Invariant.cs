@@ -5,7 +5,7 @@ namespace NodeGroups.Simulation;
 /// <summary>The invariants that every simulation checks.</summary>
 public static class Invariant
 {
-    /// <summary>Creates one of each.</summary>
+    /// <summary>Creates a new instance of each built-in invariant.</summary>
     /// <returns>The invariants.</returns>
     public static IReadOnlyList<IInvariant> CreateAll() => CreateAll(new MembershipSettings());
 

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>A process that left a view never returns to it.</summary>
+/// <summary>The invariant that a process that has left the cluster never returns to a view that saw it leave.</summary>
 internal sealed class LeftIsFinal : IInvariant
 {
     private readonly HashSet<(NodeId Observer, NodeId Member)> _left = [];

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Messages and views stay within the limits of the protocol.</summary>
+/// <summary>The invariant that messages and views stay within the size limits of the protocol.</summary>
 internal sealed class MessagesWithinLimits : IInvariant
 {
     public string Name => "messages within limits";

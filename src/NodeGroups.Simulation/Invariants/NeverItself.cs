@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>A node never sends to itself, requests no probe of the helper or of itself, and never declares itself
-/// dead.</summary>
+/// <summary>
+/// The invariant that a node never sends to itself or declares itself dead, and never asks a helper to probe that
+/// helper or the node itself.
+/// </summary>
 internal sealed class NeverItself : IInvariant
 {
     public string Name => "never itself";

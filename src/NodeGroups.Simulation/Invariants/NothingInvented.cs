@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Every delivered rumor was published with the same content, and its receiver is a member of the
-/// group.</summary>
+/// <summary>
+/// The invariant that every delivered rumor was published with the same content, and that its receiver is a member of
+/// the group.
+/// </summary>
 internal sealed class NothingInvented : IInvariant
 {
     private readonly Dictionary<RumorId, RumorPublished> _published = [];

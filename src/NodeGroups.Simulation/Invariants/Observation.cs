@@ -46,7 +46,7 @@ public sealed record MessageSent(
 /// <summary>A process handles a message.</summary>
 /// <param name="At">The virtual time.</param>
 /// <param name="Receiver">The process.</param>
-/// <param name="Meant">The process that the message names, or none for any at the address.</param>
+/// <param name="Meant">The process to which the message is addressed, or none for any process at the address.</param>
 /// <param name="From">The sender.</param>
 /// <param name="Message">The message.</param>
 public sealed record MessageHandled(
@@ -55,7 +55,7 @@ public sealed record MessageHandled(
 /// <summary>A rumor was published.</summary>
 /// <param name="At">The virtual time.</param>
 /// <param name="Origin">The publisher.</param>
-/// <param name="Rumor">The rumor's name.</param>
+/// <param name="Rumor">The rumor's ID.</param>
 /// <param name="Topic">The topic.</param>
 /// <param name="Payload">The bytes.</param>
 public sealed record RumorPublished(
@@ -79,7 +79,7 @@ public sealed record RumorDelivered(MonotonicTime At, NodeId Receiver, bool IsMe
 /// <param name="Change">The change.</param>
 public sealed record ViewChanged(MonotonicTime At, NodeId Observer, GroupViewChange Change) : Observation(At);
 
-/// <summary>The view of a node changed, and the changes have been announced.</summary>
+/// <summary>A node's current view, read after its changes have been announced.</summary>
 /// <param name="At">The virtual time.</param>
 /// <param name="Observer">The node.</param>
 /// <param name="View">The view.</param>

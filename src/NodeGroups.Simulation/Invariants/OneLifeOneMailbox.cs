@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Only the process that a message names handles it, and only while it runs.</summary>
+/// <summary>
+/// The invariant that a message is handled only by the process to which it is addressed, and only while that process is
+/// running.
+/// </summary>
 internal sealed class OneLifeOneMailbox : IInvariant
 {
     private readonly HashSet<NodeId> _running = [];

@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>A member's (incarnation, status) never decreases in a view while the observer remembers the
-/// member.</summary>
+/// <summary>
+/// The invariant that a node never replaces a member's state with an older one while it remembers the member. As in
+/// SWIM, states are ordered by incarnation and then by status.
+/// </summary>
 /// <param name="memory">How long an observer remembers dead members.</param>
 internal sealed class PrecedenceNeverDecreases(TimeSpan memory) : IInvariant
 {

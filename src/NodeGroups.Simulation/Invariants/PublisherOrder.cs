@@ -3,9 +3,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>The numbers of messages rise for each receiver, origin and topic, unless the receiver has chosen
-/// <see cref="MessageOrder.Arrival"/>.</summary>
-/// <remarks>The promise is made to a subscription, so it begins anew when a node has left the group.</remarks>
+/// <summary>
+/// The invariant that a node receives the messages of each origin and topic in the order of publication, unless it has
+/// chosen <see cref="MessageOrder.Arrival"/>.
+/// </summary>
+/// <remarks>The guarantee applies to one subscription, so the check restarts when a node leaves the group.</remarks>
 internal sealed class PublisherOrder : IInvariant
 {
     private readonly Dictionary<(NodeId Receiver, GroupName Group), Dictionary<(NodeId, string), ulong>> _last = [];

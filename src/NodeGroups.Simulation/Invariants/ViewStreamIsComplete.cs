@@ -2,8 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Each announced change leads from one view to the next, and the last one to the current view.</summary>
-/// <remarks>Versions grow by one while the node knows the group; after it has forgotten it, they still grow.</remarks>
+/// <summary>
+/// The invariant that a node announces every change of a view: each change leads from one view to the next, and the
+/// last change leads to the current view.
+/// </summary>
+/// <remarks>
+/// Each change raises the version by one. After a node has forgotten a group, the next version only has to be higher.
+/// </remarks>
 internal sealed class ViewStreamIsComplete : IInvariant
 {
     private readonly Dictionary<(NodeId Observer, GroupName Group), GroupView> _last = [];

@@ -27,11 +27,9 @@ public sealed record SpreadOptions
 
     /// <summary>Gets the number of nodes that one node contacts in a round; not used by
     /// <see cref="SpreadStrategy.Broadcast"/>.</summary>
-    /// <value>
-    /// The default is null: enough to reach every node with probability 0.999999 for a push in one round, 4 for ring, 1
-    /// for the others; the library's default for a group with <see cref="Code"/>. A reliability is planned for with
-    /// <see cref="Loss"/> and <see cref="Crash"/>.
-    /// </value>
+    /// <value>The default is null. That means 4 for rings, enough to reach every node with probability 0.999999 for
+    /// infect-and-die push, and 1 for other models. With <see cref="Code"/>, it means the library's default. A fan-out
+    /// given as a reliability takes <see cref="Loss"/> and <see cref="Crash"/> into account.</value>
     public Fanout? Fanout { get; init; }
 
     /// <summary>Gets which contacts make a node stop; used by <see cref="SpreadStrategy.Rumor"/> only.</summary>
@@ -47,8 +45,8 @@ public sealed record SpreadOptions
     public int StopCount { get; init; } = new RumorMongeringOptions().K;
 
     /// <summary>Gets the latency of messages.</summary>
-    /// <value>Null, the default: synchronous rounds. With <see cref="Code"/>, which knows no rounds, null means that
-    /// every message takes one unit of time, so that hops and rounds are the same.</value>
+    /// <value>The default is null, for synchronous rounds. With <see cref="Code"/>, null means that every message takes
+    /// one unit of time, so that hops equal rounds.</value>
     public SpreadLatency? Latency { get; init; }
 
     /// <summary>Gets the code to run in place of <see cref="Strategy"/>: a strategy of the library or your own, as
@@ -75,8 +73,10 @@ public sealed record SpreadOptions
     /// <value>At least 0 and below 1; the default is 0.</value>
     public double Loss { get; init; }
 
-    /// <summary>Gets the share of the nodes that are dead from the start, rounded down. The others do not know and send
-    /// to them.</summary>
+    /// <summary>
+    /// Gets the share of nodes that are dead from the start. Their number is rounded down. Live nodes still send to
+    /// them.
+    /// </summary>
     /// <value>At least 0 and below 1; the default is 0. The origin is never dead.</value>
     public double Crash { get; init; }
 

@@ -3,7 +3,7 @@ using NodeGroups.Simulation.Spread;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>The results of one run of the spread model. All figures cover live nodes only. Immutable.</summary>
+/// <summary>The results of one run of the spread model. All statistics cover live nodes only. Immutable.</summary>
 public sealed class SpreadResult
 {
     /// <summary>The coverage below which a trial counts as extinct: 0.1.</summary>
@@ -57,13 +57,13 @@ public sealed class SpreadResult
     /// <summary>Gets the mean share of live nodes informed at the end.</summary>
     public double CoverageMean { get; }
 
-    /// <summary>Gets the standard deviation of that share from trial to trial; 0 with one trial.</summary>
+    /// <summary>Gets the standard deviation of the coverage across trials; 0 with one trial.</summary>
     public double CoverageDeviation { get; }
 
-    /// <summary>Gets that share in the worst trial.</summary>
+    /// <summary>Gets the share of live nodes informed in the worst trial.</summary>
     public double CoverageMinimum { get; }
 
-    /// <summary>Gets the mean share over the trials that did not die out; null if all did.</summary>
+    /// <summary>Gets the mean coverage of the trials that did not die out; null if all did.</summary>
     public double? CoverageGivenTakeoff { get; }
 
     /// <summary>Gets the share of trials that informed fewer than <see cref="ExtinctionLimit"/> of the live
@@ -73,17 +73,21 @@ public sealed class SpreadResult
     /// <summary>Gets the share of trials that informed every live node.</summary>
     public double AllReachedShare { get; }
 
-    /// <summary>Gets the mean number of rounds to all, over the trials that informed all; null if none did.</summary>
+    /// <summary>
+    /// Gets the mean number of rounds to inform all nodes, over the trials that did so; null if none did.
+    /// </summary>
     public double? RoundsToAllMean { get; }
 
-    /// <summary>Gets its standard deviation from trial to trial; null if no trial informed all.</summary>
+    /// <summary>Gets the standard deviation of the rounds to inform all nodes; null if no trial informed all.</summary>
     public double? RoundsToAllDeviation { get; }
 
-    /// <summary>Gets the mean time to all, in mean latencies (in rounds, the same as <see cref="RoundsToAllMean"/>),
-    /// over the trials that informed all; null if none did.</summary>
+    /// <summary>
+    /// Gets the mean time to inform all nodes, in mean latencies, over the trials that did so; null if none did. With
+    /// synchronous rounds, it equals <see cref="RoundsToAllMean"/>.
+    /// </summary>
     public double? TimeToAllMean { get; }
 
-    /// <summary>Gets the longest time to all, over the trials that informed all; null if none did.</summary>
+    /// <summary>Gets the longest time to inform all nodes, over the trials that did so; null if none did.</summary>
     public double? TimeToAllMaximum { get; }
 
     /// <summary>Gets the mean of the maximum number of hops; null if hops are not counted.</summary>
@@ -104,11 +108,14 @@ public sealed class SpreadResult
     /// <summary>Gets the copies sent by the busiest node of all trials.</summary>
     public int MaxPayloadSendsByOneNode { get; }
 
-    /// <summary>Gets the copies sent for each node they informed, less one; null if only the origin was.</summary>
+    /// <summary>
+    /// Gets the mean number of extra copies sent per node reached; null if no trial reached a node other than the
+    /// origin.
+    /// </summary>
     /// <remarks>Relative message redundancy of Leitão, Pereira and Rodrigues, 2007; lost copies count.</remarks>
     public double? Redundancy { get; }
 
-    /// <summary>Gets a quantile of the rounds to all, over the trials that informed all.</summary>
+    /// <summary>Gets a quantile of the rounds to inform all nodes, over the trials that did so.</summary>
     /// <param name="share">0 to 1; 0.5 is the median. The nearest rank is taken.</param>
     /// <returns>The rounds, or null if no trial informed all.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="share"/> is not 0 to 1.</exception>
@@ -118,7 +125,9 @@ public sealed class SpreadResult
         return _rounds.Length == 0 ? null : _rounds[rank];
     }
 
-    /// <summary>Gets a quantile of the time to all, in mean latencies, over the trials that informed all.</summary>
+    /// <summary>
+    /// Gets a quantile of the time to inform all nodes, in mean latencies, over the trials that did so.
+    /// </summary>
     /// <param name="share">0 to 1; 0.5 is the median. The nearest rank is taken.</param>
     /// <returns>The time, or null if no trial informed all.</returns>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="share"/> is not 0 to 1.</exception>

@@ -18,7 +18,9 @@ public enum SpreadStrategy
     /// other (Karp, Schindelhauer, Shenker and Vöcking, 2000).</summary>
     PushPull,
 
-    /// <summary>Push that stops by feedback or chance; see <see cref="MongeringKind"/> (Demers et al., 1987).</summary>
+    /// <summary>
+    /// Rumor mongering: a node pushes until it loses interest; see <see cref="MongeringKind"/> (Demers et al., 1987).
+    /// </summary>
     Rumor,
 
     /// <summary>The origin sends to all other nodes, once.</summary>

@@ -1,6 +1,6 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Runs trials one after another with the same arrays.</summary>
+/// <summary>The base class that runs trials of the spread model, one after another, reusing its arrays.</summary>
 internal abstract class TrialRunner
 {
     /// <summary>Gets or sets the list that receives the number of informed nodes after each round or unit of time;
@@ -9,7 +9,7 @@ internal abstract class TrialRunner
 
     /// <summary>Runs one trial.</summary>
     /// <param name="trial">Its number.</param>
-    /// <param name="results">One place for each measured rumor.</param>
+    /// <param name="results">One element for each measured rumor.</param>
     public abstract void Run(ulong trial, Span<SpreadTrial> results);
 
     /// <summary>Traces the number of nodes informed up to a unit of time.</summary>

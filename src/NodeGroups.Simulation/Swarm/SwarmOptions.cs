@@ -1,6 +1,6 @@
 namespace NodeGroups.Simulation;
 
-/// <summary>Limits of a swarm run. The seed decides everything within them.</summary>
+/// <summary>The limits of a <see cref="SwarmRun"/>. The seed decides everything within them.</summary>
 public sealed record SwarmOptions
 {
     /// <summary>Gets the minimum number of nodes.</summary>
@@ -11,7 +11,7 @@ public sealed record SwarmOptions
     /// <value>The default is 12.</value>
     public int MaximumNodes { get; init; } = 12;
 
-    /// <summary>Gets the virtual time with faults.</summary>
+    /// <summary>Gets the virtual duration of the phase with faults.</summary>
     /// <value>The default is 30 seconds.</value>
     public TimeSpan SafetyPhase { get; init; } = TimeSpan.FromSeconds(30);
 

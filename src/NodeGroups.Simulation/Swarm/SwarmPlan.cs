@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>The faults of a swarm run. They are drawn from its seed, as a constant mix of faults hides
-/// errors.</summary>
+/// <summary>
+/// The faults of a <see cref="SwarmRun"/>. Each seed draws its own mix, because a constant mix of faults hides bugs
+/// (swarm testing).
+/// </summary>
 /// <param name="Nodes">The number of nodes.</param>
 /// <param name="Loss">The share of frames lost.</param>
 /// <param name="Duplication">The share of frames that arrive twice.</param>
@@ -12,7 +14,7 @@ namespace NodeGroups.Simulation;
 /// <param name="Wide">Whether latencies are those of a wide area.</param>
 /// <param name="Crashes">Whether nodes crash and restart.</param>
 /// <param name="Pauses">Whether nodes are paused.</param>
-/// <param name="Partitions">Whether links are cut.</param>
+/// <param name="Partitions">Whether the network is partitioned.</param>
 /// <param name="Holds">Whether links are held.</param>
 /// <param name="Departures">Whether nodes leave the cluster.</param>
 public sealed record SwarmPlan(
@@ -28,8 +30,10 @@ public sealed record SwarmPlan(
     bool Holds,
     bool Departures)
 {
-    /// <summary>Gets a value indicating whether nodes use runs, as real nodes do, and publish in bursts. Odd seeds do,
-    /// unless <see cref="SwarmOptions.Simulation"/> decides.</summary>
+    /// <summary>
+    /// Gets whether nodes batch small rumors into runs, as real nodes do, and publish in bursts. This is true for odd
+    /// seeds, unless <see cref="SwarmOptions.Simulation"/> is set.
+    /// </summary>
     public bool Runs { get; init; }
 
     /// <summary>Draws a plan.</summary>

@@ -45,7 +45,7 @@ public enum TranscriptKind
     /// <summary>Links between two sets of nodes were cut.</summary>
     Partition = 14,
 
-    /// <summary>All cuts ended.</summary>
+    /// <summary>All partitions ended.</summary>
     Heal = 15,
 
     /// <summary>A link was held.</summary>

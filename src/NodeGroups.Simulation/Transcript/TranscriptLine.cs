@@ -6,10 +6,10 @@ namespace NodeGroups.Simulation;
 /// <summary>One line of a transcript.</summary>
 /// <param name="Time">The virtual time.</param>
 /// <param name="Kind">The kind of event.</param>
-/// <param name="Node">The number of the node, or −1.</param>
-/// <param name="Other">The number of the other node, or −1.</param>
+/// <param name="Node">The index of the node, or −1. For a partition, the count of its senders.</param>
+/// <param name="Other">The index of the other node, or −1. For a partition, the count of its receivers.</param>
 /// <param name="Number">A number that belongs to the kind: a frame's hash, a view's version, a call's token.</param>
-/// <param name="Detail">The message, change, notice... or null.</param>
+/// <param name="Detail">The related object, such as a message, a view change or a notice; null for none.</param>
 public readonly record struct TranscriptLine(
     MonotonicTime Time, TranscriptKind Kind, int Node, int Other, ulong Number, object? Detail)
 {

@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>The open connections of one process. The first frame that arrives opens one, and it closes when it is idle,
-/// by the rules of the TCP transport.</summary>
+/// <summary>
+/// Tracks the open connections of one simulated process. The first frame that arrives opens a connection, and idle
+/// connections close by the rules of the TCP transport.
+/// </summary>
 internal sealed class ConnectionTable(NodeLife owner)
 {
     /// <summary>The default of the transport's <c>IdleTimeout</c>.</summary>
@@ -20,7 +22,7 @@ internal sealed class ConnectionTable(NodeLife owner)
     public bool IsOpenTo(NodeLife other) => _open.ContainsKey(other);
 
     /// <summary>Records that a frame of this process has arrived at another.</summary>
-    /// <returns>Whether it is this process's first on the connection.</returns>
+    /// <returns>Whether the frame is the first that this process has sent on the connection.</returns>
     public bool Use(NodeLife other, MonotonicTime now)
     {
         if (!_open.TryGetValue(other, out Connection? connection))

@@ -1,6 +1,8 @@
 namespace NodeGroups.Simulation;
 
-/// <summary>Counts of what happened in a run. They show whether a passed campaign had met every fault.</summary>
+/// <summary>
+/// Counts of what happened in a simulation. They show whether passing runs have exercised every kind of fault.
+/// </summary>
 public sealed class Coverage
 {
     /// <summary>Gets the frames sent.</summary>
@@ -15,10 +17,10 @@ public sealed class Coverage
     /// <summary>Gets the frames that nodes received.</summary>
     public long Received { get; internal set; }
 
-    /// <summary>Gets the frames lost by chance.</summary>
+    /// <summary>Gets the frames lost at random.</summary>
     public long Lost { get; internal set; }
 
-    /// <summary>Gets the frames lost on cut links.</summary>
+    /// <summary>Gets the frames lost in partitions.</summary>
     public long Cut { get; internal set; }
 
     /// <summary>Gets the frames that waited on held links.</summary>

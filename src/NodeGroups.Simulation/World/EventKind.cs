@@ -15,6 +15,6 @@ internal enum EventKind
     /// <summary>The scenario runs an action.</summary>
     Action = 4,
 
-    /// <summary>A busy node has spent the time for its oldest waiting frame.</summary>
+    /// <summary>A busy node finishes processing its oldest waiting frame.</summary>
     Work = 5,
 }

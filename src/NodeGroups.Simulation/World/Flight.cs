@@ -2,7 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>A frame on its way. It is decoded when it is sent, where the codec is checked.</summary>
+/// <summary>
+/// A frame in flight on the simulated network. It is decoded at the sender, where the codec is checked.
+/// </summary>
 /// <param name="Sender">The process that sent it.</param>
 /// <param name="To">The intended receiver.</param>
 /// <param name="Target">The node at the address, or null if there never was one.</param>

@@ -1,7 +1,9 @@
 namespace NodeGroups.Simulation;
 
-/// <summary>The frames and signals that wait for a busy process, oldest first.</summary>
-/// <remarks>A batch consists of what waits when it begins. Later arrivals belong to a later batch.</remarks>
+/// <summary>
+/// Queues the frames and signals that wait for a busy simulated process, which handles them in batches.
+/// </summary>
+/// <remarks>A batch has up to 64 of the items that are waiting when it starts.</remarks>
 internal sealed class Inbox
 {
     private const int BatchLimit = 64;
@@ -11,12 +13,11 @@ internal sealed class Inbox
 
     public int Count => _waiting.Count;
 
-    /// <summary>Gets a value indicating whether a batch has begun and is not finished.</summary>
     public bool IsInBatch => _leftInBatch > 0;
 
     public void Add(object arrival) => _waiting.Enqueue(arrival);
 
-    /// <summary>Begins a batch unless one is under way.</summary>
+    /// <summary>Starts a batch unless one is in progress.</summary>
     public void EnsureBatch()
     {
         if (!IsInBatch)

@@ -1,6 +1,6 @@
 namespace NodeGroups.Simulation;
 
-/// <summary>One direction of the connection between two nodes.</summary>
+/// <summary>The state of one direction of the simulated network between two nodes: its faults and latency.</summary>
 internal sealed class Link
 {
     /// <summary>Gets or sets a value indicating whether frames are lost silently.</summary>
@@ -12,7 +12,7 @@ internal sealed class Link
     /// <summary>Gets or sets the link's own latency; null for the network's.</summary>
     public Latency? Latency { get; set; }
 
-    /// <summary>Gets or sets when the last frame in order arrives.</summary>
+    /// <summary>Gets or sets the arrival time of the latest frame that was not reordered.</summary>
     public long LastArrival { get; set; }
 
     /// <summary>Gets the waiting frames.</summary>

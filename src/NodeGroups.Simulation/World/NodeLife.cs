@@ -3,7 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>One process of a simulated node: the protocol machine and the shell around it.</summary>
+/// <summary>
+/// One process of a simulated node, from startup to exit. It feeds input to the real protocol state machine, and
+/// carries out the machine's effects, such as sending a frame.
+/// </summary>
 /// <remarks>
 /// Effects are queued while the machine handles an input, and run in order afterwards. An application callback among
 /// them may cause further input, whose effects follow. Effects that remain when the process ends are lost.
@@ -64,7 +67,9 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
         }
     }
 
-    /// <summary>Publishes as a real node does: directly if nothing holds the rumor back, else by a command.</summary>
+    /// <summary>
+    /// Publishes as a real node does: directly if the rumor need not wait, otherwise through a command.
+    /// </summary>
     /// <returns>The id, or the default value if the publication waits or is refused.</returns>
     public RumorId Publish(GroupName group, string topic, ReadOnlyMemory<byte> payload, Action<RumorId>? onPublished)
     {
@@ -94,7 +99,7 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     public void Execute(NodeCommand command) => Input(now =>
     {
-        // A node that leaves a group still delivers what has waited there for earlier rumors.
+        // A node that leaves a group still delivers the rumors that were waiting for earlier ones.
         _leaving = command is LeaveGroup leave && IsMember(leave.Group) ? leave.Group : default(GroupName?);
         machine.Execute(command, now, this);
         _leaving = null;
@@ -232,7 +237,7 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
 
     void IEffects.ProbeAnswered(NodeId member, TimeSpan roundTrip)
     {
-        // Only a measurement: the network of a simulation is known.
+        // The simulation knows its latencies, so it ignores this measurement.
     }
 
     void IEffects.Notify(ProtocolNotice notice)
@@ -289,7 +294,9 @@ internal sealed class NodeLife(Simulation simulation, SimulatedNode node, NodeMa
         }
     }
 
-    /// <summary>Handles a frame or signal at once if that takes no time and nothing waits, else in its turn.</summary>
+    /// <summary>
+    /// Handles a frame or signal at once, or queues it if the node is slow or has a batch in progress.
+    /// </summary>
     private void Accept(object arrival)
     {
         if (node.TimePerFrame == TimeSpan.Zero && !_inbox.IsInBatch)

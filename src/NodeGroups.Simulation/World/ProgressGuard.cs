@@ -2,14 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>The invariant "progress": a machine that is advanced must get a later deadline.</summary>
-/// <remarks>It may take a few repetitions, as due work can make other work due.</remarks>
+/// <summary>
+/// Detects a livelock in a simulated node: a protocol machine that keeps asking to be advanced while no time passes.
+/// </summary>
+/// <remarks>A few repetitions are normal, because due work can make other work due.</remarks>
 internal sealed class ProgressGuard
 {
     /// <summary>The name under which a violation is reported.</summary>
     public const string Name = "progress";
 
-    /// <summary>The maximum number of times that a machine may be advanced at one time.</summary>
+    /// <summary>The maximum number of times that a machine may be advanced at the same virtual instant.</summary>
     public const int Limit = 1000;
 
     private MonotonicTime? _last;

@@ -4,10 +4,10 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation;
 
 /// <summary>A rumor that a simulated node received.</summary>
-/// <param name="Id">The rumor's name.</param>
+/// <param name="Id">The rumor's ID.</param>
 /// <param name="Topic">Its topic.</param>
 /// <param name="Payload">Its bytes.</param>
-/// <param name="Hops">The number of times that it was sent on its way.</param>
+/// <param name="Hops">The number of hops that the rumor took.</param>
 /// <param name="At">The virtual time of delivery.</param>
 /// <param name="Receiver">The process that received it.</param>
 public sealed record ReceivedRumor(

@@ -3,10 +3,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Carries frames, signals and notices between the simulated processes.</summary>
+/// <summary>
+/// Extension methods of <see cref="Simulation"/> that deliver frames and connection signals to simulated processes, and
+/// report those processes' events to the transcript and the invariants.
+/// </summary>
 internal static class Shell
 {
-    /// <summary>Delivers a frame, or tells its sender that the receiver has been replaced or does not run.</summary>
+    /// <summary>
+    /// Delivers a frame, or notifies its sender that the receiver has been replaced or is not running.
+    /// </summary>
     public static void Deliver(this Simulation simulation, in SimulationEvent happening)
     {
         Flight flight = (Flight)happening.Data!;
@@ -71,7 +76,7 @@ internal static class Shell
         }
     }
 
-    /// <summary>Closes the connections that a process has not used for long. That loses no frame.</summary>
+    /// <summary>Closes the idle connections of a process, without losing any frames.</summary>
     public static void CloseUnused(this Simulation simulation, NodeLife life)
     {
         foreach (NodeLife other in life.Connections.FindUnused(simulation.Now))
@@ -124,8 +129,10 @@ internal static class Shell
             notice.Exception);
     }
 
-    /// <summary>Opens or uses the connection on which a frame has arrived. Each end is told of it when its own first
-    /// frame has arrived.</summary>
+    /// <summary>
+    /// Opens or uses the connection on which a frame has arrived. Each end gets the signal <c>Connected</c> when its
+    /// own first frame has arrived.
+    /// </summary>
     private static void Connect(this Simulation simulation, NodeLife sender, NodeLife receiver)
     {
         if (!sender.IsRunning)

@@ -51,16 +51,16 @@ public sealed class SimulatedGroup
     /// <summary>Publishes a rumor.</summary>
     /// <param name="topic">The topic; see <see cref="NameRules"/>.</param>
     /// <param name="payload">The bytes; must not change afterwards.</param>
-    /// <returns>The rumor's name; the default value if the node does not know the group, or if the publication
-    /// waits: for memory, for a slow member or, with <see cref="SimulationOptions.UseRuns"/>, for receipts.</returns>
+    /// <returns>The rumor's ID. It has the default value if the node does not know the group, or if the publication
+    /// waits for memory, a slow member or (with <see cref="SimulationOptions.UseRuns"/>) acknowledgements.</returns>
     /// <exception cref="InvalidOperationException">The node does not run.</exception>
     public RumorId Gossip(string topic, ReadOnlyMemory<byte> payload) => Gossip(topic, payload, null);
 
-    /// <summary>Publishes a rumor, and tells when it no longer waits.</summary>
+    /// <summary>Publishes a rumor, and invokes a callback when the publication completes.</summary>
     /// <inheritdoc cref="Gossip(string, ReadOnlyMemory{byte})" path="/*[self::returns or self::exception]"/>
     /// <param name="topic">The topic; see <see cref="NameRules"/>.</param>
     /// <param name="payload">The bytes; must not change afterwards.</param>
-    /// <param name="onPublished">Called with the rumor's name when a real node's <c>GossipAsync</c> would complete, or
+    /// <param name="onPublished">Called with the rumor's ID when a real node's <c>GossipAsync</c> would complete, or
     /// with the default value if the rumor is refused. It is not called if the node crashes first. Null for
     /// none.</param>
     public RumorId Gossip(string topic, ReadOnlyMemory<byte> payload, Action<RumorId>? onPublished)
@@ -75,7 +75,7 @@ public sealed class SimulatedGroup
     /// <param name="text">The text.</param>
     public RumorId Gossip(string topic, string text) => Gossip(topic, Encoding.UTF8.GetBytes(text));
 
-    /// <summary>Measures the rumors of one origin that wait for their turn in this node's process.</summary>
+    /// <summary>Measures the rumors of one origin that wait for in-order delivery at this node.</summary>
     internal (int Count, long Bytes) MeasureWaiting(NodeId origin) =>
         _node.RunningLife.Machine.MeasureWaiting(Name, origin);
 

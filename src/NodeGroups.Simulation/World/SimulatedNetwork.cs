@@ -90,8 +90,9 @@ public sealed class SimulatedNetwork
         }
     }
 
-    /// <summary>Ends every cut and releases every held link. Loss, duplication, reordering and latency stay as they
-    /// are.</summary>
+    /// <summary>
+    /// Ends every partition and releases every held link. Loss, duplication, reordering and latency do not change.
+    /// </summary>
     public void Heal()
     {
         _simulation.Record(TranscriptKind.Heal, -1, -1, 0, null);
@@ -120,7 +121,7 @@ public sealed class SimulatedNetwork
         Release(LinkOf(from, to));
     }
 
-    /// <summary>Cuts the links between two random parts of a cluster, or one time in three one direction.</summary>
+    /// <summary>Splits the nodes into two random sides. One partition in three blocks only one direction.</summary>
     internal void PartitionAtRandom(IEnumerable<SimulatedNode> nodes, DeterministicRandom random)
     {
         SimulatedNode[] shuffled = [.. nodes];

@@ -12,7 +12,7 @@ namespace NodeGroups.Simulation;
 /// </remarks>
 public sealed class Simulation : IDisposable
 {
-    /// <summary>The size of a run on a real node with the default transport settings.</summary>
+    /// <summary>The maximum size of a run (a batch of small rumors) with the default transport settings.</summary>
     private const int RunBytes = 64_512;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);

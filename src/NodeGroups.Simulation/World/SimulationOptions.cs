@@ -18,12 +18,14 @@ public sealed class SimulationOptions
     /// <value>The defaults of the library.</value>
     public GroupGossipOptions Strategy { get; set; } = GroupGossipOptions.Default;
 
-    /// <summary>Gets or sets whether nodes gather small rumors into runs and pace their publications, as real nodes
-    /// do. It sets <see cref="MachineSettings.RunBytes"/> to 64,512.</summary>
+    /// <summary>
+    /// Gets or sets whether nodes batch small rumors into runs and throttle their publications, as real nodes do. True
+    /// sets <see cref="MachineSettings.RunBytes"/> to 64,512.
+    /// </summary>
     /// <value>The default is false. With true, a publication often waits and has no id at once.</value>
     public bool UseRuns { get; set; }
 
-    /// <summary>Gets or sets the first value of each node's <see cref="SimulatedNode.TimePerFrame"/>.</summary>
+    /// <summary>Gets or sets the initial value of each node's <see cref="SimulatedNode.TimePerFrame"/>.</summary>
     /// <value>Not negative; the default is zero.</value>
     public TimeSpan TimePerFrame { get; set; }
 

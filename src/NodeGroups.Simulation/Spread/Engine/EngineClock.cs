@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The events of a trial to come, and its time: in ticks, and as nodes see it.</summary>
+/// <summary>
+/// The virtual clock and event queue of an <see cref="EngineTrial"/>. It converts between the model's ticks and the
+/// time that strategies see.
+/// </summary>
 internal sealed class EngineClock(TimeSpan meanLatency)
 {
     private readonly double _timePerTick = meanLatency.Ticks / (double)LatencyTable.TicksPerUnit;

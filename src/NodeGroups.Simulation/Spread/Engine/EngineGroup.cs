@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The group of a trial, which every node sees alike, and the trial's random numbers.</summary>
+/// <summary>
+/// The membership of the simulated group in an <see cref="EngineTrial"/>, in which all nodes have the same view. It
+/// also holds the trial's random number generator.
+/// </summary>
 internal sealed class EngineGroup(SpreadOptions options)
 {
     public static readonly GroupName Name = "spread";
@@ -29,7 +32,7 @@ internal sealed class EngineGroup(SpreadOptions options)
 
     public NodeId IdOf(int node) => new(_idHigh, (ulong)node + 1);
 
-    /// <summary>Returns the index of a member; −1 if the node is none.</summary>
+    /// <summary>Returns the index of a member; −1 if the node is not a member.</summary>
     public int IndexOf(NodeId id) =>
         id.High == _idHigh && id.Low - 1 < (ulong)MemberCount ? (int)(id.Low - 1) : -1;
 

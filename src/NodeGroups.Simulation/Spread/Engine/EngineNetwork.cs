@@ -3,7 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Sends the messages of a trial: counts them, and queues, delays or loses them.</summary>
+/// <summary>
+/// The network of an <see cref="EngineTrial"/>. It counts messages, and applies upload limits, latency and loss.
+/// </summary>
 internal sealed class EngineNetwork
 {
     private readonly EngineClock _clock;
@@ -38,7 +40,7 @@ internal sealed class EngineNetwork
 
     public static WireSizes Sizes => WireSizes.Usual;
 
-    /// <summary>Gets what a node that has run for long has learned of the latency.</summary>
+    /// <summary>Gets the latency estimate that a long-running node would have.</summary>
     public LatencyEstimate LearnedLatency { get; }
 
     public void Reset()

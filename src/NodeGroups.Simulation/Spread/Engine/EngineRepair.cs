@@ -4,7 +4,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Repair in all nodes of a trial: the protocol's schedule and list of missing rumors for each.</summary>
+/// <summary>
+/// Simulates repair (anti-entropy) for all nodes of an <see cref="EngineTrial"/>, with the protocol's own digest
+/// schedule and list of missing rumors.
+/// </summary>
 internal sealed class EngineRepair(
     SpreadOptions options, EngineClock clock, EngineGroup group, EngineRumors rumors, EngineNetwork network)
 {
@@ -18,7 +21,7 @@ internal sealed class EngineRepair(
     private int _harmlessDigests;
     private int _wakes;
 
-    /// <summary>Gets the number of events to come that can find nothing once every node has every rumor.</summary>
+    /// <summary>Gets the number of queued repair events that have no effect once every node has every rumor.</summary>
     public int HarmlessEvents => _wakes + _harmlessDigests;
 
     private bool IsOn => options.Engine.Repair;
@@ -33,7 +36,7 @@ internal sealed class EngineRepair(
         _wakes = 0;
     }
 
-    /// <summary>Reads what an event at a node needs.</summary>
+    /// <summary>Loads a node's repair state into the CPU cache.</summary>
     public long Prefetch(int node) => _latest[node] + (_nodes[node]?.Prefetch() ?? 0);
 
     /// <summary>Records an arriving payload.</summary>
@@ -71,7 +74,9 @@ internal sealed class EngineRepair(
         }
     }
 
-    /// <summary>Lists rumors as missing that lie between a new one and the latest of the same origin.</summary>
+    /// <summary>
+    /// Marks as missing the rumors between a new rumor and the node's latest one from the same origin.
+    /// </summary>
     public void FindGap(int node, int rumor, int from)
     {
         for (int missing = rumors.FirstInGap(node, rumor); missing < rumor; missing += options.Engine.Senders)
@@ -81,7 +86,7 @@ internal sealed class EngineRepair(
         }
     }
 
-    /// <summary>Sends a digest of a node's strategy.</summary>
+    /// <summary>Sends a digest that a node's strategy has requested.</summary>
     public void SendDigest(int node, int target)
     {
         _hasDigests = true;
@@ -180,7 +185,7 @@ internal sealed class EngineRepair(
         }
     }
 
-    /// <summary>Counts the digests that nodes still send before they reach the idle pace.</summary>
+    /// <summary>Counts the digests that nodes would still send before repair slows down to its idle interval.</summary>
     public void CountRemaining()
     {
         if (!rumors.IsComplete || group.MemberCount == 1)
@@ -195,14 +200,16 @@ internal sealed class EngineRepair(
         network.CountOther(rounds, rounds * EngineNetwork.Sizes.Digest(origins));
     }
 
-    /// <summary>Returns the repair of a node for a change that can make it due at another time.</summary>
+    /// <summary>
+    /// Returns a node's repair state for modification, so that <see cref="UpdateWake"/> reschedules the node.
+    /// </summary>
     private NodeRepair Change(int node)
     {
         _isChanged = true;
         return _nodes[node] ??= new NodeRepair(options.Engine.Gossip, _delays, _random);
     }
 
-    /// <summary>Records a digest that a peer sent by itself. It makes nothing due earlier.</summary>
+    /// <summary>Records a digest that is not a reply. Such a digest never makes repair due earlier.</summary>
     private void OnOpening(int node) => (_nodes[node] ?? Change(node)).Schedule.OnDigest();
 
     private void RequestMissing(int node, NodeRepair repair)
@@ -256,7 +263,8 @@ internal sealed class EngineRepair(
         long bytes = EngineNetwork.Sizes.Digest(origins);
         network.CountOther(1, bytes);
 
-        // A digest of all that will ever be published finds nothing missing at its sender.
+        // If the sender has every rumor and no more will be published, its digest cannot lead to a repair at the
+        // sender.
         ushort isHarmless = (ushort)(rumors.AreAllPublished && held == rumors.UnchangedSince(latest) ? 1 : 0);
         if (network.Send(new NodeEvent(kind, 0, isHarmless, target, node, latest, held), bytes))
         {
@@ -281,7 +289,7 @@ internal sealed class EngineRepair(
         }
     }
 
-    /// <summary>Finds the peer to compare with, by the rule of the protocol.</summary>
+    /// <summary>Chooses the peer for a digest, by the rule of the protocol.</summary>
     /// <remarks>Where the protocol draws among open connections, any live node is drawn.</remarks>
     private int FindPartner(int node, ulong round)
     {

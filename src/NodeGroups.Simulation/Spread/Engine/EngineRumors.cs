@@ -3,7 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The rumors of a trial: their names, the nodes that have them, and their results.</summary>
+/// <summary>
+/// Tracks the rumors of an <see cref="EngineTrial"/>: their IDs, the nodes that have them, and their results.
+/// </summary>
 /// <remarks>The latest 64 are retained, each in the slot of its number modulo 64. A node has one bit for each
 /// slot.</remarks>
 internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, EngineClock clock)
@@ -58,7 +60,7 @@ internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, Eng
         }
     }
 
-    /// <summary>Returns the number of a published rumor; −1 for any other name.</summary>
+    /// <summary>Returns the number of a published rumor; −1 for any other ID.</summary>
     public int NumberOf(in RumorId rumor)
     {
         int origin = group.IndexOf(rumor.Origin);
@@ -89,7 +91,9 @@ internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, Eng
     /// <summary>Returns the slots of the rumors that a node has, as bits.</summary>
     public ulong HeldBy(int node) => _held[node];
 
-    /// <summary>Returns the slots whose rumor is the same as when a rumor was the latest, as bits.</summary>
+    /// <summary>
+    /// Returns a bit mask of the slots that still hold the rumor that they held when the given rumor was the latest.
+    /// </summary>
     public ulong UnchangedSince(int latest)
     {
         int count = latest + 1 - Math.Max(0, Published - 64);

@@ -3,7 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The strategies of all nodes of a trial, and the context of the one that is called.</summary>
+/// <summary>
+/// Holds the gossip strategy of each node in an <see cref="EngineTrial"/>, and acts as the <see cref="IGossipContext"/>
+/// of whichever strategy is being called.
+/// </summary>
 internal sealed class EngineStrategies(
     SpreadOptions options, EngineClock clock, EngineGroup group, EngineRumors rumors, EngineNetwork network,
     EngineRepair repair) : IGossipContext
@@ -47,7 +50,7 @@ internal sealed class EngineStrategies(
     /// <summary>Gives the strategy of every live node its first view, as a node does.</summary>
     public void Start()
     {
-        // The library's strategies take nothing from it, and a view costs objects for each of up to a million nodes.
+        // The library's strategies ignore the first view, which would allocate objects for up to a million nodes.
         if (Begin(0).GetType().Assembly == typeof(IGossipStrategy).Assembly)
         {
             return;
@@ -67,7 +70,7 @@ internal sealed class EngineStrategies(
 
     public void OnViewChanged(int node, GroupViewChange change) => Begin(node).OnViewChanged(change, this);
 
-    /// <summary>Runs the round of a strategy, unless the strategy has moved it.</summary>
+    /// <summary>Runs the round of a strategy, unless the strategy has rescheduled it.</summary>
     public void OnRound(int node)
     {
         if (_nextRound[node] == clock.Tick + 1)
@@ -164,7 +167,7 @@ internal sealed class EngineStrategies(
         }
     }
 
-    /// <summary>Sets a timer, which serves rumors that the eager copies did not reach.</summary>
+    /// <summary>Sets a strategy's timer, unless the trial measures only the eager copies.</summary>
     public void SetTimer(in RumorId rumor, TimeSpan delay)
     {
         if (!options.Engine.EagerOnly)

@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Rumors in virtual time through the strategies that nodes run, over packed arrays.</summary>
+/// <summary>
+/// Runs trials of the spread model with real <see cref="IGossipStrategy"/> code and repair, in virtual time. The nodes'
+/// state is kept in packed arrays, so that a trial can have millions of nodes.
+/// </summary>
 internal sealed class EngineTrial : TrialRunner
 {
     private readonly SpreadOptions _options;
@@ -26,7 +29,9 @@ internal sealed class EngineTrial : TrialRunner
         _strategies = new EngineStrategies(_options, _clock, _group, _rumors, _network, _repair);
     }
 
-    /// <summary>Gets whether nothing is left but repair that can find nothing, which is counted, not run.</summary>
+    /// <summary>
+    /// Gets whether the only events left are repair events without effect, which are counted but not run.
+    /// </summary>
     private bool IsOver =>
         _rumors.AreAllPublished
         && _clock.Events.Count == _repair.HarmlessEvents
@@ -200,7 +205,7 @@ internal sealed class EngineTrial : TrialRunner
         }
     }
 
-    /// <summary>Reads a little of all nodes with events, so that memory is fetched for all of them at once.</summary>
+    /// <summary>Touches the state of every node that has an event, so that the CPU's cache misses overlap.</summary>
     private void Prefetch(ReadOnlySpan<NodeEvent> events)
     {
         long read = 0;

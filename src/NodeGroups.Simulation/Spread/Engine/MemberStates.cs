@@ -1,7 +1,9 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The strategy's 64 bits that each node keeps for members: eight members in packed arrays, further ones in a
-/// table.</summary>
+/// <summary>
+/// Stores the 64 bits of state that a node's strategy can keep for each member, for all nodes of a trial. A node's
+/// first eight members are in packed arrays, and further members in a dictionary.
+/// </summary>
 internal sealed class MemberStates(int nodes)
 {
     private const int Stride = 8;
@@ -11,7 +13,6 @@ internal sealed class MemberStates(int nodes)
     private int[]? _members;
     private ulong[]? _states;
 
-    /// <summary>Clears all states.</summary>
     public void Reset()
     {
         Array.Clear(_members ?? []);

@@ -1,16 +1,16 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>An event at one node.</summary>
+/// <summary>A message or timer that is scheduled for one node of an <see cref="EngineTrial"/>.</summary>
 /// <param name="Kind">The kind of event.</param>
 /// <param name="Control">The <see cref="GossipMessageKind"/> of a control message.</param>
 /// <param name="Hops">The hops of the rumor.</param>
 /// <param name="Target">The node.</param>
 /// <param name="Source">The sender; the node itself when there is none.</param>
-/// <param name="Rumor">The number of the rumor; of a digest the latest there was; −1 for none.</param>
-/// <param name="Value">The strategy's number; of a digest or pull, one bit for each slot.</param>
+/// <param name="Rumor">The rumor's number, or −1. For a digest or pull, the latest rumor when it was sent.</param>
+/// <param name="Value">The strategy's own value. For a digest or pull, a bit mask of rumor slots.</param>
 internal readonly record struct NodeEvent(
     NodeEventKind Kind, byte Control, ushort Hops, int Target, int Source, int Rumor, ulong Value)
 {
-    /// <summary>Makes an event that is no message.</summary>
+    /// <summary>Creates a local event, which has no sender.</summary>
     public static NodeEvent At(int node, NodeEventKind kind, int rumor = -1) => new(kind, 0, 0, node, node, rumor, 0);
 }

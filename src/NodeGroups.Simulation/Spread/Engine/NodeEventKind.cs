@@ -1,9 +1,9 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Kinds of events at a node.</summary>
+/// <summary>The kinds of <see cref="NodeEvent"/> in the spread model.</summary>
 internal enum NodeEventKind : byte
 {
-    /// <summary>It publishes the next rumor.</summary>
+    /// <summary>The node publishes the next rumor.</summary>
     Publish,
 
     /// <summary>A payload arrives.</summary>
@@ -30,6 +30,6 @@ internal enum NodeEventKind : byte
     /// <summary>A round of repair is due.</summary>
     Repair,
 
-    /// <summary>The dead leave every view.</summary>
+    /// <summary>The dead nodes are removed from every view.</summary>
     Notice,
 }

@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The repair of one node: the protocol's schedule of digests and list of missing rumors.</summary>
+/// <summary>The repair state of one node in the spread model: its digest schedule and its missing rumors.</summary>
 internal sealed class NodeRepair
 {
     private readonly GossipSettings _settings;
@@ -17,10 +17,8 @@ internal sealed class NodeRepair
         Schedule = new RepairSchedule(settings, delays, Missing, random);
     }
 
-    /// <summary>Gets the missing rumors.</summary>
     public MissingRumors Missing { get; }
 
-    /// <summary>Gets the schedule of digests.</summary>
     public RepairSchedule Schedule { get; }
 
     /// <summary>Gets or sets the tick of the event that wakes the node; <see cref="long.MaxValue"/> if there is
@@ -30,10 +28,10 @@ internal sealed class NodeRepair
     /// <summary>Gets the time of the next work.</summary>
     public MonotonicTime Next => MonotonicTime.Min(Missing.Next, Schedule.Next);
 
-    /// <summary>Reads what an event at the node needs.</summary>
+    /// <summary>Loads this state into the CPU cache.</summary>
     public long Prefetch() => Next.Ticks + WakeAt;
 
-    /// <summary>Counts and skips the rounds until the idle pace is reached.</summary>
+    /// <summary>Counts and skips the rounds until repair has slowed down to its idle interval.</summary>
     /// <param name="now">The current time.</param>
     /// <param name="heard">The share of peers' digests that arrive here.</param>
     public long CountRemaining(MonotonicTime now, double heard) =>

@@ -3,9 +3,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The rings of a view that all nodes share: pseudo-random orders, drawn when first used.</summary>
-/// <remarks>A node computes its rings from hashes of the ids; here they are drawn, which is equivalent and faster. When
-/// members go, the others keep their order.</remarks>
+/// <summary>
+/// The rings (pseudo-random orders of all members) that the nodes of an <see cref="EngineTrial"/> share. Each ring is
+/// generated on first use.
+/// </summary>
+/// <remarks>
+/// A real node computes its rings from hashes of the IDs. Shuffling is equivalent and faster. When members are removed,
+/// the others keep their order.
+/// </remarks>
 internal sealed class RingOrders(int nodes)
 {
     /// <summary>The number of rings that a node has.</summary>
@@ -25,7 +30,7 @@ internal sealed class RingOrders(int nodes)
         Array.Clear(_isDrawn);
     }
 
-    /// <summary>Keeps the nodes below a number.</summary>
+    /// <summary>Removes all nodes whose index is at or above the given count.</summary>
     public void Shrink(int members)
     {
         _members = members;
@@ -38,7 +43,6 @@ internal sealed class RingOrders(int nodes)
         }
     }
 
-    /// <summary>Gets the node at a position.</summary>
     public int MemberAt(int ring, int position)
     {
         if (!_isDrawn[ring])
@@ -49,7 +53,6 @@ internal sealed class RingOrders(int nodes)
         return _memberAt[ring][position];
     }
 
-    /// <summary>Gets the position of a member.</summary>
     public int PositionOf(int ring, int node)
     {
         if (!_isDrawn[ring])

@@ -1,6 +1,6 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>One retained rumor in all nodes: state, hops and counts, in packed arrays.</summary>
+/// <summary>The state and statistics of one retained rumor across all nodes of an <see cref="EngineTrial"/>.</summary>
 internal sealed class RumorSlot(int nodes)
 {
     private readonly int[] _sends = new int[nodes];
@@ -8,13 +8,11 @@ internal sealed class RumorSlot(int nodes)
     /// <summary>Gets the strategy's bits, by node.</summary>
     public ulong[] States { get; } = new ulong[nodes];
 
-    /// <summary>Gets the hops, by node.</summary>
     public ushort[] Hops { get; } = new ushort[nodes];
 
-    /// <summary>Gets the rumor's number; −1 when the slot has never been used.</summary>
+    /// <summary>Gets the rumor's number; −1 while the slot is empty.</summary>
     public int Rumor { get; private set; } = -1;
 
-    /// <summary>Gets the rumor's name.</summary>
     public RumorId Id { get; private set; }
 
     /// <summary>Gets or sets the route that its origin has chosen for all nodes that forward it.</summary>
@@ -32,13 +30,11 @@ internal sealed class RumorSlot(int nodes)
     /// <summary>Gets or sets the maximum number of hops.</summary>
     public int LastHop { get; set; }
 
-    /// <summary>Gets or sets the copies sent.</summary>
     public long PayloadSends { get; set; }
 
     /// <summary>Gets or sets the messages without payload that were sent about it.</summary>
     public long ControlSends { get; set; }
 
-    /// <summary>Gets or sets the bytes sent for it.</summary>
     public long Bytes { get; set; }
 
     /// <summary>Gets the copies sent by the busiest node.</summary>
@@ -62,10 +58,8 @@ internal sealed class RumorSlot(int nodes)
         BusiestSends = 0;
     }
 
-    /// <summary>Empties the slot.</summary>
     public void End() => Rumor = -1;
 
-    /// <summary>Returns the result of the rumor.</summary>
     public SpreadTrial ToResult(long now, bool isComplete)
     {
         double timeToAll = (double)(LastInformed - Published) / LatencyTable.TicksPerUnit;
@@ -80,7 +74,6 @@ internal sealed class RumorSlot(int nodes)
         };
     }
 
-    /// <summary>Counts a copy that a node sends.</summary>
     public void CountSend(int node)
     {
         PayloadSends++;

@@ -3,9 +3,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>One rumor in continuous time: push, rings, pull and broadcast with latencies, without repair.</summary>
-/// <remarks>An event is 64 bits: what in the upper 2, hops in 14, two nodes of 24. A message that is lost or meets a
-/// dead node is counted where it is sent and makes no event.</remarks>
+/// <summary>
+/// Runs trials of the spread model in continuous time. One rumor spreads by push, rings, pull or broadcast, with random
+/// latencies and without repair.
+/// </summary>
+/// <remarks>
+/// An event is packed into 64 bits: 2 for its kind, 14 for the hops, and 24 for each of two nodes. A message that is
+/// lost or sent to a dead node is counted at its sender, and creates no event.
+/// </remarks>
 internal sealed class EventTrial : TrialRunner
 {
     private const ulong Copy = 0;

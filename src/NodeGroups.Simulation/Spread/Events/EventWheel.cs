@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The pending events of one trial, by whole ticks; within a tick in a fixed order.</summary>
+/// <summary>A timing wheel that holds the pending events of one trial, in a deterministic order.</summary>
 /// <remarks>
-/// One list for each tick of a ring of 4096, first in, first out, so that nothing is sorted. What lies further ahead
-/// waits in a list that is looked through once in a turn of the ring, and then comes behind what is there.
+/// The wheel has a FIFO list for each of the next 4,096 ticks, so nothing is sorted. Later events wait in an overflow
+/// list. That list is scanned once per rotation, and its events are appended to the lists of their ticks.
 /// </remarks>
 /// <typeparam name="T">An event; small, as it is copied.</typeparam>
 internal sealed class EventWheel<T>
@@ -14,14 +14,13 @@ internal sealed class EventWheel<T>
 {
     private const int TurnTicks = 4096;
 
-    /// <summary>A longer list is not kept for the next turn.</summary>
+    /// <summary>The largest capacity that a tick's list keeps for the next rotation.</summary>
     private const int KeptLength = 65_536;
 
     private readonly List<T>[] _slots = [.. Enumerable.Range(0, TurnTicks).Select(static _ => new List<T>())];
     private readonly List<(long Tick, T Event)> _later = [];
     private int _read;
 
-    /// <summary>Gets the current tick.</summary>
     public long Now { get; private set; }
 
     /// <summary>Gets the number of events not yet taken.</summary>
@@ -59,7 +58,7 @@ internal sealed class EventWheel<T>
         _slots[(Now + ahead) & (TurnTicks - 1)].Add(happening);
     }
 
-    /// <summary>Goes to the next tick at which there is something, the current one included.</summary>
+    /// <summary>Advances to the first tick that has events, which can be the current tick.</summary>
     /// <returns>False if no event is left.</returns>
     public bool MoveNext()
     {
@@ -85,7 +84,7 @@ internal sealed class EventWheel<T>
     }
 
     /// <summary>Takes events of the current tick, in order; they are valid until the next call.</summary>
-    /// <returns>Some events; none when the tick has no more, for now.</returns>
+    /// <returns>The events; empty if the tick currently has no more.</returns>
     public ReadOnlySpan<T> Take()
     {
         List<T> slot = Current;

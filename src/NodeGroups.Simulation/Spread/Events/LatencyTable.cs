@@ -3,8 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Latencies in whole ticks, drawn from the inverse of the distribution at 65,536 places rather than
-/// computed.</summary>
+/// <summary>
+/// Draws random latencies, in ticks, for the spread model. For speed, it looks them up in a table of 65,536 quantiles
+/// (inverse transform sampling).
+/// </summary>
 internal sealed class LatencyTable
 {
     /// <summary>The number of ticks in one mean latency.</summary>
@@ -41,7 +43,7 @@ internal sealed class LatencyTable
         return ticks[(int)bits & (ticks.Length - 1)];
     }
 
-    /// <summary>Draws; a fixed latency takes no random bits.</summary>
+    /// <summary>Draws a latency. A fixed latency consumes no random bits.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Draw(ref RandomState random) => _mask == 0 ? _ticks[0] : Draw(random.Next() >> 48);
 
@@ -49,7 +51,7 @@ internal sealed class LatencyTable
     /// <param name="mean">The length of one unit.</param>
     public LatencyEstimate Learned(TimeSpan mean)
     {
-        // A round trip is the sum of two draws: those at the same place and at places all over the table.
+        // A round trip is the sum of two latencies, so sample pairs from all over the table.
         double ticks = _ticks.Average(static place => place);
         double deviation = 0;
         const int strides = 64;

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The origin sends to all other nodes in the first round.</summary>
+/// <summary>Models a broadcast in synchronous rounds: the origin sends to all other nodes in the first round.</summary>
 internal sealed class BroadcastKernel(SpreadOptions options, RoundState state) : RoundKernel(options, state)
 {
     public override bool IsOver => PayloadSends > 0;

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Pull and push-pull: calls that are answered in the round in which they are made.</summary>
+/// <summary>Models pull and push-pull gossip in synchronous rounds. A request is answered in the same round.</summary>
 internal sealed class ExchangeKernel(SpreadOptions options, RoundState state, bool push) : RoundKernel(options, state)
 {
     private readonly TargetDraw _draw = new(options.Nodes, options.FanoutCount);

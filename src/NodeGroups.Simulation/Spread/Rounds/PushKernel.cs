@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Uniform push, infect-and-die or infect-forever.</summary>
+/// <summary>
+/// Models push gossip to random peers in synchronous rounds. An informed node pushes once (infect-and-die) or in every
+/// round (infect-forever).
+/// </summary>
 internal sealed class PushKernel(SpreadOptions options, RoundState state) : RoundKernel(options, state)
 {
     private readonly bool _forever = options.Mode == PushMode.Forever;

@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Infect-and-die push to the successors on rings that are drawn anew for each trial.</summary>
+/// <summary>
+/// Models ring gossip in synchronous rounds: a newly informed node pushes once to its successor on each of several
+/// random rings.
+/// </summary>
 internal sealed class RingKernel(SpreadOptions options, RoundState state) : RoundKernel(options, state)
 {
     private readonly SuccessorRings _rings = new(options.Nodes, options.FanoutCount);

@@ -3,7 +3,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>One strategy in synchronous rounds.</summary>
+/// <summary>
+/// The base class for models of a gossip strategy in synchronous rounds, which <see cref="RoundTrial"/> runs.
+/// </summary>
 internal abstract class RoundKernel(SpreadOptions options, RoundState state)
 {
     private readonly uint _lossBits = LossBitsOf(options.Loss);
@@ -15,7 +17,7 @@ internal abstract class RoundKernel(SpreadOptions options, RoundState state)
     /// <summary>Gets whether no node has anything left to do.</summary>
     public abstract bool IsOver { get; }
 
-    /// <summary>Gets whether a node that was informed in round r got the rumor by r sendings.</summary>
+    /// <summary>Gets whether a node that is informed in round r has received the rumor over r hops.</summary>
     public virtual bool HopsAreRounds => false;
 
     protected RoundState State { get; } = state;

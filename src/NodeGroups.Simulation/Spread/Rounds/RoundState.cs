@@ -2,11 +2,13 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The nodes that have the rumor. Node 0 is the origin, nodes from <see cref="Live"/> on are dead: all targets
-/// are drawn alike, so which numbers are dead makes no difference.</summary>
+/// <summary>
+/// Tracks which nodes have the rumor in a trial of the spread model. Node 0 is the origin, and nodes from
+/// <see cref="Live"/> on are dead. Targets are drawn uniformly, so it does not matter which nodes are dead.
+/// </summary>
 /// <remarks>
-/// The dead are marked as informed from the start, so that a push kernel need not tell them apart. There is one place
-/// more in the order than nodes: a kernel writes first and then counts or does not count, without a branch.
+/// Dead nodes start as informed, so that pushing needs no check for them. <see cref="Order"/> has a spare element,
+/// because <see cref="Inform"/> avoids a branch by always writing and only then deciding whether to count.
 /// </remarks>
 internal sealed class RoundState(int nodes, int live)
 {
@@ -19,7 +21,7 @@ internal sealed class RoundState(int nodes, int live)
 
     public bool IsComplete => Count == Live;
 
-    /// <summary>Gets the informed in the order in which they were informed; one place more than nodes.</summary>
+    /// <summary>Gets the informed nodes in the order in which they were informed.</summary>
     public uint[] Order { get; } = new uint[nodes + 1];
 
     /// <summary>Gets one bit for each node: informed, or dead.</summary>

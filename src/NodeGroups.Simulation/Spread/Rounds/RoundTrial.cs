@@ -2,7 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>One rumor in synchronous rounds.</summary>
+/// <summary>
+/// Runs trials of the spread model in synchronous rounds, with one rumor and one <see cref="RoundKernel"/>.
+/// </summary>
 internal sealed class RoundTrial : TrialRunner
 {
     private readonly SpreadOptions _options;

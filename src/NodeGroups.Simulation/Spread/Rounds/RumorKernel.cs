@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Push that loses interest, by feedback or blindly, by a counter or a coin (Demers et al., 1987).</summary>
+/// <summary>
+/// Models rumor mongering in synchronous rounds (Demers et al., 1987). A node pushes the rumor until a counter or a
+/// coin toss makes it stop.
+/// </summary>
 internal sealed class RumorKernel(SpreadOptions options, RoundState state) : RoundKernel(options, state)
 {
     private readonly bool _feedback = options.Kind == MongeringKind.Feedback;

@@ -2,9 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The successor of each node on each of some rings, drawn anew for each trial.</summary>
-/// <remarks>With as many rings as there are others nothing is drawn: each node has all others as successors, as a node
-/// that is to send on so many rings sends to all.</remarks>
+/// <summary>Stores each node's successor on several random rings, for the ring strategy of the spread model.</summary>
+/// <remarks>
+/// With one ring for every other node, nothing is drawn. Each node then has all others as successors, because a real
+/// node with that fan-out sends to all.
+/// </remarks>
 internal sealed class SuccessorRings(int nodes, int rings)
 {
     /// <summary>Gets the successors, by ring and node.</summary>

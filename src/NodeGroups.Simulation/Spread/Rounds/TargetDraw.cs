@@ -2,10 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Draws distinct targets uniformly among the other nodes.</summary>
+/// <summary>
+/// Draws distinct random gossip targets for a sender in the spread model, uniformly among the other nodes.
+/// </summary>
 internal sealed class TargetDraw(int nodes, int fanout)
 {
-    /// <summary>Up to this many targets a repeated one is drawn again; beyond, a deck is dealt from.</summary>
+    /// <summary>The most targets for rejection sampling. More are drawn by a partial Fisher-Yates shuffle.</summary>
     private const int RedrawLimit = 64;
     private readonly uint _peers = (uint)(nodes - 1);
     private uint[] _targets = new uint[fanout];
@@ -41,7 +43,7 @@ internal sealed class TargetDraw(int nodes, int fanout)
             ulong seen = 0;
             for (int i = 0; i < targets.Length; i++)
             {
-                // Most are told apart by six bits; the others are looked for.
+                // A bit mask of the lowest six bits rules out most duplicates without a search.
                 uint target = random.Below(_peers);
                 while (((seen >> (int)target) & 1) != 0 && targets[..i].Contains(target))
                 {
