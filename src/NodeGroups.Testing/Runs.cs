@@ -1,6 +1,9 @@
 namespace NodeGroups.Testing;
 
-/// <summary>Turns the results of virtual runs into what a test sees.</summary>
+/// <summary>
+/// Implements <c>TestCluster.RunAsync</c> and <c>RunManyAsync</c>. It executes virtual runs in child processes, and
+/// turns each result into a <see cref="TestRun"/> or a <see cref="TestClusterException"/>.
+/// </summary>
 internal static class Runs
 {
     public static async Task<TestRun> RunAsync(RunRequest request, CancellationToken cancellationToken)
@@ -41,7 +44,9 @@ internal static class Runs
             : throw await ExplainAsync(request, results, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Repeats the last seed alone. If it then passes, only the same seeds before it can replay it.</summary>
+    /// <summary>
+    /// Repeats the failed seed alone. If it then passes, the replay command includes the earlier seeds.
+    /// </summary>
     private static async Task<TestClusterException> ExplainAsync(
         RunRequest request, List<RunResult> results, CancellationToken cancellationToken)
     {

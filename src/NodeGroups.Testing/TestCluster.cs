@@ -45,8 +45,8 @@ public sealed partial class TestCluster : IAsyncDisposable
             _checks.Change(interval, Timeout.InfiniteTimeSpan);
         }
 
-        // The timer is not periodic: beside a condition that blocks, each tick would take one more thread from the pool,
-        // until none is left for the hosts, or for what the condition waits for.
+        // The timer is not periodic. While a condition blocks, each tick would take another thread from the pool, until
+        // none is left for the hosts or for the work that the condition awaits.
         void CheckConditions(object? state)
         {
             Conditions.Check();
@@ -311,7 +311,7 @@ public sealed partial class TestCluster : IAsyncDisposable
         await released.ConfigureAwait(false);
     }
 
-    /// <summary>Ends a virtual run: all processes die, so that none reaches into the next run.</summary>
+    /// <summary>Ends a virtual run by killing all processes, so that none affects the next run.</summary>
     internal void End()
     {
         _hasEnded = true;
@@ -385,8 +385,8 @@ public sealed partial class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Waits for an event, at most for a time.</summary>
-    /// <returns>False if the time is over.</returns>
+    /// <summary>Waits for an event, with a timeout.</summary>
+    /// <returns>False if the timeout expired.</returns>
     private async Task<bool> WaitAsync(TaskCompletionSource happened, TimeSpan time)
     {
         // Not Task.Delay, which drops parts of a millisecond and refuses more than 49 days.
@@ -405,7 +405,7 @@ public sealed partial class TestCluster : IAsyncDisposable
 
         void OnOver(object? state)
         {
-            // In real time, a short wait or a busy machine may have left no room for a check.
+            // In real time, a short wait or a busy machine may have left no time for a check.
             if (_checks is not null && !_disposed.Task.IsCompleted)
             {
                 Conditions.Check();

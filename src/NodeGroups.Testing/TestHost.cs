@@ -166,7 +166,7 @@ public sealed class TestHost
     /// <returns>The name.</returns>
     public override string ToString() => Name;
 
-    /// <summary>Builds the next process, as the earlier one has ended.</summary>
+    /// <summary>Creates the host's next process. The previous process must have ended.</summary>
     internal HostProcess CreateProcess(IReadOnlyList<NodeAddress> seeds)
     {
         DeterministicRandom random = World.Random.Split("hosts").Split(Name).Split(_starts++);

@@ -3,10 +3,12 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Testing;
 
-/// <summary>One run of a scenario in virtual time. It is created and runs on the only thread of the pool.</summary>
-/// <remarks>The pool is the scheduler, as <c>ConfigureAwait(false)</c> would leave any other. With one thread, its
-/// order is the same each time. Whenever it has no work, <see cref="Step"/> checks the conditions and then moves the
-/// time to the next timer.</remarks>
+/// <summary>One deterministic run of a test scenario in virtual time, on the thread pool's only thread.</summary>
+/// <remarks>
+/// Code that uses <c>ConfigureAwait(false)</c> would escape a custom scheduler, so the thread pool is the scheduler.
+/// With one thread, its order is always the same. Whenever the pool has no work, <see cref="Step"/> checks the
+/// conditions and then advances time to the next timer.
+/// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A cluster in virtual time needs no disposal.")]
 internal sealed class VirtualRun
 {
@@ -16,13 +18,12 @@ internal sealed class VirtualRun
     private readonly TestCluster _cluster;
     private RunResult? _result;
 
-    /// <summary>Whether the pool's last work came only from reading conditions, as <c>GetHealth</c> posts to a node's
-    /// loop. Another check would cause the same work, and no time would ever pass.</summary>
+    /// <summary>
+    /// Whether the pool's latest work was caused only by checking conditions. For example, <c>GetHealth</c> posts to a
+    /// node's loop. Another check would cause the same work again, so time would never advance.
+    /// </summary>
     private bool _hasChecked;
 
-    /// <summary>Creates a run.</summary>
-    /// <param name="seed">The seed.</param>
-    /// <param name="echo">Receives each line of the transcript at once; null for nothing.</param>
     public VirtualRun(int seed, TextWriter? echo)
     {
         _clock = new VirtualClock(OnOtherThread);
@@ -38,7 +39,7 @@ internal sealed class VirtualRun
 
     public ProgressWatch Watch { get; }
 
-    /// <summary>Gets the result; null while the run goes on.</summary>
+    /// <summary>Gets the result; null while the run is in progress.</summary>
     public RunResult? Result => Volatile.Read(ref _result);
 
     public async Task StartAsync(Func<TestCluster, Task> scenario)
@@ -55,7 +56,7 @@ internal sealed class VirtualRun
         }
     }
 
-    /// <summary>Takes the next step, as the pool has no work.</summary>
+    /// <summary>Checks the conditions, and fires the next timer. Called when the pool has no work.</summary>
     public void Step()
     {
         bool hasSettled = !_hasChecked && _cluster.Conditions.Check();
@@ -85,7 +86,8 @@ internal sealed class VirtualRun
     }
 
     /// <summary>Sets the result, unless there is one. Any thread may call this.</summary>
-    /// <param name="failure">The cause; null if the scenario has passed. An earlier failure of the world wins.</param>
+    /// <param name="failure">The cause; null if the scenario has passed. An earlier failure outside the scenario takes
+    /// precedence.</param>
     public void End(string? failure)
     {
         if (Result is null)

@@ -3,13 +3,18 @@ using System.Reflection;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Finds the place in the application from which this thread was called.</summary>
+/// <summary>
+/// Finds the application's frames on the current stack, so that a virtual run can show which code did something that
+/// cannot be simulated.
+/// </summary>
 internal static class CallSite
 {
     private const int FrameLimit = 8;
 
-    /// <summary>Returns the lines of a stack, each after a line break: the method of .NET that the application has
-    /// called, and the application's frames that led there.</summary>
+    /// <summary>
+    /// Returns a stack trace with the application's frames and the .NET method that they called. Each line follows a
+    /// line break.
+    /// </summary>
     public static string Describe()
     {
         StackFrame[] frames = new StackTrace(fNeedFileInfo: true).GetFrames();
@@ -24,10 +29,14 @@ internal static class CallSite
         return $"{Environment.NewLine}{shown.ToString().TrimEnd()}";
     }
 
-    /// <summary>Returns the method that has called .NET; null if there is none.</summary>
+    /// <summary>
+    /// Returns the innermost method outside <c>System.*</c> and this assembly; null if there is none.
+    /// </summary>
     public static MethodBase? FindMethod() => Array.Find(new StackTrace().GetFrames(), static frame => !IsInfrastructure(frame))?.GetMethod();
 
-    /// <summary>Returns whether that call of .NET has led through one of its assemblies.</summary>
+    /// <summary>
+    /// Returns whether the given .NET assembly is on the stack between the application and this call.
+    /// </summary>
     public static bool IsWithin(string assembly) => new StackTrace().GetFrames().TakeWhile(IsInfrastructure)
         .Any(frame => frame.GetMethod()?.DeclaringType?.Assembly.GetName().Name == assembly);
 

@@ -2,9 +2,11 @@ using System.Text;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Writes what the thread of a run prints into its transcript.</summary>
-/// <remarks>Other threads, such as that of a console logger, print at times that no seed decides. Their text is
-/// dropped; the transcript has the log already.</remarks>
+/// <summary>Redirects the console output of a virtual run into its transcript.</summary>
+/// <remarks>
+/// Output from other threads, such as a console logger's, is dropped because its timing is not deterministic. The
+/// transcript already has the log.
+/// </remarks>
 internal sealed class ConsoleLines(Transcript transcript) : TextWriter
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;

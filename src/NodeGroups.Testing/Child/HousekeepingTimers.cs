@@ -2,7 +2,10 @@ using System.Reflection;
 
 namespace NodeGroups.Testing;
 
-/// <summary>The real timers that an application cannot avoid, and on which no result depends.</summary>
+/// <summary>
+/// Recognizes the real timers that a virtual run tolerates: libraries start them for housekeeping, an application
+/// cannot avoid them, and no result depends on them.
+/// </summary>
 internal static class HousekeepingTimers
 {
     private static readonly string[] s_assemblies =
@@ -19,13 +22,16 @@ internal static class HousekeepingTimers
     ];
 
     /// <summary>Returns whether this thread is starting such a timer.</summary>
-    /// <remarks>The middleware of rate limits always starts one, and so does an application's own global limiter.</remarks>
+    /// <remarks>
+    /// The rate-limiting middleware always starts one, and so does an application's own global limiter.
+    /// </remarks>
     public static bool IsStarting() =>
         (CallSite.FindMethod() is { } caller && IsHousekeeping(caller)) || CallSite.IsWithin("System.Threading.RateLimiting");
 
     private static bool IsHousekeeping(MethodBase caller) => caller.DeclaringType?.Assembly.GetName().Name switch
     {
-        // Its constructor postpones some advice for the log. Its other timers are timeouts, on which results depend.
+        // FusionCache's constructor uses a timer to log advice later. Its other timers are timeouts, which affect
+        // results.
         "ZiggyCreatures.FusionCache" => $"{caller.DeclaringType.Name}{caller.Name}".Contains("ctor>", StringComparison.Ordinal),
         var assembly => s_assemblies.Contains(assembly),
     };

@@ -4,9 +4,11 @@ using ThreadState = System.Threading.ThreadState;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Finds out, from another thread, why the virtual time of a run stands still.</summary>
-/// <remarks>It counts its own checks and the time of the processor, never the time on the wall, so that a busy or
-/// suspended machine fails no run.</remarks>
+/// <summary>A watchdog that detects a hung virtual run from another thread, and explains the cause.</summary>
+/// <remarks>
+/// It counts its own checks and CPU time instead of wall-clock time, so that a busy or suspended machine cannot fail a
+/// run.
+/// </remarks>
 /// <param name="thread">The thread of the run.</param>
 internal sealed class ProgressWatch(Thread thread)
 {
@@ -14,8 +16,9 @@ internal sealed class ProgressWatch(Thread thread)
 
     private const int BlockedChecks = 20;
 
-    /// <summary>The share of a blocked check that each other check takes back, so that rare waits never add
-    /// up.</summary>
+    /// <summary>
+    /// The amount that an unblocked check subtracts from the blocked count, so that rare waits never add up.
+    /// </summary>
     private const double UnblockedCredit = 0.1;
 
     private const int StalledChecks = 600;
@@ -32,7 +35,7 @@ internal sealed class ProgressWatch(Thread thread)
     /// <returns>Why it hangs; null if it does not.</returns>
     public string? Check(TimeSpan elapsed)
     {
-        // Counted also while time passes: a loop that sleeps between its awaits would run in real time.
+        // Count this even while virtual time advances: a loop that sleeps between its awaits would run in real time.
         bool isBlocked = thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin) && !Debugger.IsAttached;
         _blocked = isBlocked ? _blocked + 1 : Math.Max(0, _blocked - UnblockedCredit);
         if (_blocked >= BlockedChecks)
@@ -59,8 +62,10 @@ internal sealed class ProgressWatch(Thread thread)
                 + "or the console, which a virtual run does not support. To test in real time, use TestCluster.Start.";
     }
 
-    /// <summary>Interrupts the wait, which makes its thread show its stack. That thread then stays where it is, so that
-    /// the application's handlers never see the interruption.</summary>
+    /// <summary>
+    /// Interrupts the blocked thread to capture its stack. The thread then sleeps forever, so that the application's
+    /// exception handlers never see the interruption.
+    /// </summary>
     private string FindWait()
     {
         TaskCompletionSource<string> site = new();

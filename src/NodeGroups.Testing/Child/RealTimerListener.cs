@@ -2,14 +2,16 @@ using System.Diagnostics.Tracing;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Notices each timer of the system's clock, on the thread that starts it.</summary>
+/// <summary>
+/// Detects timers of the system clock, which would make a virtual run unrepeatable. Its callback runs on the thread
+/// that starts the timer.
+/// </summary>
 internal sealed class RealTimerListener : EventListener
 {
     private const string Source = "System.Diagnostics.Eventing.FrameworkEventSource";
     private const EventKeywords ThreadTransfer = (EventKeywords)0x10;
     private const int TimerKind = 1;
 
-    /// <summary>Gets or sets what is called for each timer.</summary>
     public Action? Started { get; set; }
 
     protected override void OnEventSourceCreated(EventSource eventSource)

@@ -3,11 +3,13 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Testing;
 
-/// <summary>A host's disk as one of its processes sees it. Changes take time, and end with the process.
-/// Thread-safe.</summary>
+/// <summary>
+/// One process's access to its test host's in-memory disk. Writes take time, and a crash can leave them incomplete.
+/// Thread-safe.
+/// </summary>
 /// <param name="disk">The host's disk.</param>
 /// <param name="clock">The clock of the process.</param>
-/// <param name="random">Decides how long a change takes, and where the end of the process cuts it.</param>
+/// <param name="random">Decides how long a change takes, and how much of it survives a crash.</param>
 internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, DeterministicRandom random) : IDisk
 {
     private const int LongestChangeMilliseconds = 3;
@@ -21,7 +23,7 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
 
     public void CreateFolder(string path)
     {
-        // A folder exists through its files.
+        // Folders are implied by the paths of the files.
     }
 
     public IReadOnlyList<string> ListFiles(string folder) => Use<string[]>(() =>
@@ -48,7 +50,8 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
         }
     }
 
-    /// <exception cref="IOException">The process has ended. In real time, its code runs on.</exception>
+    /// <exception cref="IOException">The process has ended. In a real-time cluster, its code can still be
+    /// running.</exception>
     public T Use<T>(Func<T> use)
     {
         lock (disk.Lock)
@@ -80,8 +83,9 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
         });
     }
 
+    /// <summary>A pending write or truncation, which a crash can interrupt.</summary>
     /// <param name="Steps">The number of its parts.</param>
-    /// <param name="Apply">Carries out so many parts.</param>
+    /// <param name="Apply">Applies the given number of parts.</param>
     private sealed record Change(int Steps, Action<int> Apply);
 
     private sealed class FileLock(DiskAccess access, string path) : IDisposable

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups.Testing;
 
-/// <summary>A file that all hosts reach, in memory.</summary>
+/// <summary>An in-memory file that all hosts of a test cluster share, such as a file in the seeds folder.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The stream holds nothing to release.")]
 internal sealed class SharedFile
 {

@@ -1,6 +1,9 @@
 namespace NodeGroups.Testing;
 
-/// <summary>The conditions that a scenario waits for, and those that must always hold. Thread-safe.</summary>
+/// <summary>
+/// Holds and checks the conditions of <see cref="TestCluster.UntilAsync"/> and <see cref="TestCluster.Always"/>.
+/// Thread-safe.
+/// </summary>
 /// <param name="fail">Receives the failure of a condition that must always hold.</param>
 internal sealed class Conditions(Action<Exception> fail)
 {

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Builds the application for a process of a host.</summary>
+/// <summary>Builds the application for a new process of a test host.</summary>
 /// <param name="addSurroundings">Sets clock, network, disk and log. It runs after the application's registrations.</param>
-/// <returns>The host, which has not started. A program may take time for that, as for its seeding.</returns>
+/// <returns>The host, not yet started. Building it can take time, for example if the program seeds a
+/// database.</returns>
 internal delegate Task<IHost> HostApplication(Action<IServiceCollection> addSurroundings);

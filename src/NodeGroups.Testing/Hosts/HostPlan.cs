@@ -2,9 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>What a process of a host starts with.</summary>
+/// <summary>Everything that is needed to start a process of a test host.</summary>
 /// <param name="Name">The host's name.</param>
-/// <param name="Endpoint">The host's place in the network.</param>
+/// <param name="Endpoint">The host's network endpoint.</param>
 /// <param name="Application">Builds the application.</param>
 /// <param name="Seeds">The seed nodes; null for the application's own.</param>
 /// <param name="Random">The generator of this process.</param>

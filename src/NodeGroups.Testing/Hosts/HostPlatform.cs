@@ -3,12 +3,15 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Testing;
 
-/// <summary>The platform of a host's process, in which all chance comes from the run's seed.</summary>
+/// <summary>
+/// The <see cref="Platform"/> of a test host's process. It gives the node a simulated clock and disk, and randomness
+/// that derives from the run's seed.
+/// </summary>
 /// <param name="clock">The clock of the process.</param>
 /// <param name="random">The generator of the process.</param>
 /// <param name="disk">The host's files.</param>
 /// <param name="world">What all hosts share.</param>
-/// <param name="endpoint">The host's place in the network, which knows how slow the host is.</param>
+/// <param name="endpoint">The host's network endpoint, which has the delay of a starved thread pool.</param>
 /// <param name="heapLimit">The size of the process's heap.</param>
 internal sealed class HostPlatform(
     TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world, Endpoint endpoint, long heapLimit)

@@ -11,15 +11,17 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>One process of a host, from its start to its stop or death: a generic host with the application and a
-/// node.</summary>
+/// <summary>
+/// One process of a test host, from startup to shutdown or crash. It runs a .NET generic host with the application and
+/// a node.
+/// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The loggers hold nothing to release.")]
 internal sealed class HostProcess
 {
-    /// <summary>The time that a released process has beyond its own limit.</summary>
+    /// <summary>The time that <see cref="ReleaseAsync"/> waits beyond the host's shutdown timeout.</summary>
     private static readonly TimeSpan s_releaseGrace = TimeSpan.FromSeconds(5);
 
-    /// <summary>The longest limit that counts for a released process.</summary>
+    /// <summary>The longest shutdown timeout that <see cref="ReleaseAsync"/> respects.</summary>
     private static readonly TimeSpan s_releaseLimit = TimeSpan.FromMinutes(1);
 
     private readonly World _world;
@@ -35,7 +37,7 @@ internal sealed class HostProcess
     private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Has the exception of a stop that has failed, or null.</summary>
+    /// <summary>Completes on exit, with the exception of a failed shutdown or null.</summary>
     private readonly TaskCompletionSource<ExceptionDispatchInfo?> _exited =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -82,7 +84,9 @@ internal sealed class HostProcess
         await _started.Task.ConfigureAwait(false);
     }
 
-    /// <summary>Stops the application and the node in order. If the process dies meanwhile, this ends, too.</summary>
+    /// <summary>
+    /// Shuts the application and the node down gracefully. Also completes if the process dies meanwhile.
+    /// </summary>
     public async Task StopAsync()
     {
         _stopRequested.TrySetResult();
@@ -92,7 +96,7 @@ internal sealed class HostProcess
         }
     }
 
-    /// <summary>Ends the process at once. Nothing tells its code, which waits for ever.</summary>
+    /// <summary>Ends the process at once. Its code is not notified, and its pending awaits never complete.</summary>
     /// <param name="signal">What other nodes receive; <see cref="PeerSignal.None"/> for nothing.</param>
     public void Die(PeerSignal signal)
     {
@@ -107,7 +111,7 @@ internal sealed class HostProcess
     public void Pause(TimeSpan duration) => _sleep.Pause(duration);
 
     /// <summary>Lets a process stop even if it is paused or dead, so that it releases its real resources.</summary>
-    /// <exception cref="TimeoutException">A living process ignores its time limit.</exception>
+    /// <exception cref="TimeoutException">A process that has not died ignores its shutdown timeout.</exception>
     public async Task ReleaseAsync()
     {
         if (_exited.Task.IsCompleted)
@@ -190,8 +194,10 @@ internal sealed class HostProcess
         });
     }
 
-    /// <summary>Does what <c>RunAsync</c> of a host does: starts, waits for a request to stop, stops, disposes. A
-    /// process that is paused or dead takes none of these steps.</summary>
+    /// <summary>
+    /// Does what a host's <c>RunAsync</c> does: starts, waits for a shutdown request, stops and disposes. A process
+    /// that is paused or dead takes none of these steps.
+    /// </summary>
     private async Task LiveAsync()
     {
         IHost host;
@@ -224,7 +230,7 @@ internal sealed class HostProcess
                 $"The host {_name} was stopped during startup.", startFailure.SourceException));
         }
 
-        // After a start that has failed, the disposal cancels services, which the host takes for their failure.
+        // After a failed startup, disposal cancels the services, which the host would mistake for their failure.
         following.Unregister();
         ExceptionDispatchInfo? disposalFailure = await TryAsync(
             _ => ((IAsyncDisposable)host).DisposeAsync().AsTask(), Timeout.InfiniteTimeSpan).ConfigureAwait(false);
@@ -236,8 +242,10 @@ internal sealed class HostProcess
         }
     }
 
-    /// <summary>Writes the exception of a step into the transcript, because the scenario receives only the first
-    /// exception of a start, a stop or the cluster's disposal.</summary>
+    /// <summary>
+    /// Writes the exception of a step into the transcript, because the scenario receives only the first exception of a
+    /// startup, a shutdown or the cluster's disposal.
+    /// </summary>
     private void RecordFailure(string step, ExceptionDispatchInfo? failure)
     {
         if (failure?.SourceException is { } exception && !HasDied)
@@ -258,7 +266,7 @@ internal sealed class HostProcess
         _disk.End();
         if (failure is not null && _stopsItself && !HasDied)
         {
-            // No call of the scenario waits for this stop.
+            // The scenario does not await this shutdown, so it would never see the exception.
             _world.Fail(new InvalidOperationException($"The host {_name} failed to stop.", failure.SourceException));
         }
 
@@ -298,8 +306,10 @@ internal sealed class HostProcess
         }
     }
 
-    /// <summary>Follows an application that stops itself. If a service has thrown, the run fails, so that the test
-    /// shows the exception and not what is missing afterwards.</summary>
+    /// <summary>
+    /// Handles an application that shuts itself down. If a background service has thrown, the run fails, so that the
+    /// test shows that exception instead of its consequences.
+    /// </summary>
     private void OnStopping(IHost host)
     {
         if (_stopRequested.Task.IsCompleted || HasDied)
@@ -310,7 +320,7 @@ internal sealed class HostProcess
         _stopsItself = true;
         _world.Log($"{_name} stops itself");
 
-        // A service that is cancelled has failed only if the host says so, as the stop itself cancels services, too.
+        // A shutdown also cancels services, so a cancelled service has failed only if the host logged a failure.
         Exception? logged = _loggers.ServiceFailure;
         BackgroundService? failed = host.Services.GetServices<IHostedService>().OfType<BackgroundService>().FirstOrDefault(
             service => service.ExecuteTask is { } task && (task.IsFaulted || (task.IsCanceled && logged is not null)));

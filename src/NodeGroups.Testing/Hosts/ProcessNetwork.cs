@@ -5,7 +5,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Testing;
 
-/// <summary>The network as one process of a host has it. Thread-safe.</summary>
+/// <summary>
+/// The transport factory of one test host's process. It opens the node's <see cref="TestTransport"/>, and disconnects
+/// it when the process ends. Thread-safe.
+/// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The node disposes its transport.")]
 internal sealed class ProcessNetwork(TestNetwork network, Endpoint endpoint) : IInProcessNetwork
 {
@@ -36,7 +39,7 @@ internal sealed class ProcessNetwork(TestNetwork network, Endpoint endpoint) : I
             transport?.Disconnect(signal);
         }
 
-        // A dead process has no metrics, and the process that runs the test must not keep its node.
+        // A dead process must not report metrics, and the test process must not keep its node alive.
         RuntimeDiagnostics.Remove(transport?.Self.Id ?? NodeId.None);
     }
 }

@@ -1,6 +1,6 @@
 namespace NodeGroups.Testing;
 
-/// <summary>Keeps a host's process from running while it is paused or dead. Thread-safe.</summary>
+/// <summary>Suspends a test host's process while it is paused or dead, by freezing its timers. Thread-safe.</summary>
 /// <param name="world">The world.</param>
 /// <param name="plan">The plan of the process.</param>
 /// <param name="clock">The clock of the process.</param>
@@ -36,7 +36,7 @@ internal sealed class ProcessSleep(World world, HostPlan plan, HostClock clock)
         }
     }
 
-    /// <summary>Stops the process until <see cref="Release"/>.</summary>
+    /// <summary>Freezes the process until <see cref="Release"/> is called.</summary>
     public void Die()
     {
         lock (_lock)
@@ -51,7 +51,9 @@ internal sealed class ProcessSleep(World world, HostPlan plan, HostClock clock)
         }
     }
 
-    /// <summary>Stops what a process has left behind when it ends in order. Its machine answers again.</summary>
+    /// <summary>
+    /// Freezes the timers that a process leaves behind when it exits. If the host was paused, it responds again.
+    /// </summary>
     public void Exit()
     {
         lock (_lock)
@@ -76,7 +78,7 @@ internal sealed class ProcessSleep(World world, HostPlan plan, HostClock clock)
     {
         lock (_lock)
         {
-            // A real timer can fire while it is stopped.
+            // A real timer can still fire after it has been disposed.
             if (_pause is not null && _pauses == (int)number!)
             {
                 world.Log($"{plan.Name} continues");

@@ -6,8 +6,10 @@ using Microsoft.Extensions.Hosting;
 namespace NodeGroups.Testing;
 
 /// <summary>Runs an application's own <c>Main</c> up to the start of its host, and takes that host over.</summary>
-/// <remarks><c>Run</c> blocks its thread, and a virtual run has only one. So the host that the program gets throws
-/// <see cref="HostAbortedException"/> when it is started, as it does for .NET's own tools.</remarks>
+/// <remarks>
+/// The program's call of <c>Run</c> would block the only thread of a virtual run. So the program gets a host that
+/// throws <see cref="HostAbortedException"/> when it is started, as with .NET's own tools.
+/// </remarks>
 internal sealed class ProgramApplication
 {
     /// <summary>Programs of other tests may build their hosts at the same time.</summary>
@@ -18,7 +20,7 @@ internal sealed class ProgramApplication
     private readonly string[] _arguments;
     private readonly Action<IServiceCollection>? _configure;
 
-    /// <exception cref="ArgumentException">The assembly is no program.</exception>
+    /// <exception cref="ArgumentException">The assembly has no entry point.</exception>
     public ProgramApplication(Assembly program, IEnumerable<string> arguments, Action<IServiceCollection>? configure)
     {
         _name = program.GetName().Name!;
@@ -27,7 +29,7 @@ internal sealed class ProgramApplication
             + "Program."));
         _configure = configure;
 
-        // The test's own arguments come last, and so win. A watcher of files would have a thread of its own.
+        // The test's own arguments come last, so they take precedence. A file watcher would need its own thread.
         _arguments =
         [
             $"--applicationName={_name}",
@@ -41,7 +43,7 @@ internal sealed class ProgramApplication
     /// <inheritdoc cref="HostApplication"/>
     public async Task<IHost> BuildAsync(Action<IServiceCollection> addSurroundings)
     {
-        // The caller holds the cluster's lock.
+        // Yield, so that Main does not run under the cluster's lock, which the caller holds.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         ProgramRun run = new(services =>
         {
@@ -61,7 +63,7 @@ internal sealed class ProgramApplication
         }
         catch (HostAbortedException) when (run.Started is not null)
         {
-            // The program has come to its Run.
+            // Expected: the program has tried to start its host.
         }
         finally
         {
@@ -73,14 +75,19 @@ internal sealed class ProgramApplication
             + "method caught.");
     }
 
-    /// <summary>For an asynchronous <c>Main</c>, the compiler adds an entry point that blocks until its task has ended.</summary>
+    /// <summary>
+    /// Returns the real <c>Main</c>. For an asynchronous <c>Main</c>, the entry point is a generated wrapper that
+    /// blocks.
+    /// </summary>
     private static MethodInfo FindMain(MethodInfo entryPoint) => entryPoint.Name != "<Main>"
         ? entryPoint
         : entryPoint.DeclaringType!.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic).First(method =>
             method.Name is "<Main>$" or "Main" && method.ReturnType.IsAssignableTo(typeof(Task))
             && method.GetParameters().Length == entryPoint.GetParameters().Length);
 
-    /// <summary>One call of <c>Main</c>. It learns of each host in the way that <c>WebApplicationFactory</c> does.</summary>
+    /// <summary>
+    /// One call of <c>Main</c>. It intercepts hosts through diagnostic events, as <c>WebApplicationFactory</c> does.
+    /// </summary>
     private sealed class ProgramRun(Action<IServiceCollection> addServices) : IObserver<DiagnosticListener>, IObserver<KeyValuePair<string, object?>>
     {
         private readonly List<IHost> _built = [];
@@ -137,7 +144,9 @@ internal sealed class ProgramApplication
         }
     }
 
-    /// <summary>The host as the program sees it. The program must not dispose the real one on its way out.</summary>
+    /// <summary>
+    /// The host that the program gets. It aborts the startup, and keeps the program from disposing the real host.
+    /// </summary>
     private sealed class InterceptedHost(IHost inner, ProgramRun run) : IHost, IAsyncDisposable
     {
         public IServiceProvider Services => inner.Services;

@@ -2,9 +2,11 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Testing;
 
-/// <summary>The files that all hosts reach, as one process sees them. Cuts do not affect them. Thread-safe.</summary>
+/// <summary>
+/// One process's access to the in-memory files that all test hosts share. Partitions do not affect it. Thread-safe.
+/// </summary>
 /// <param name="world">What all hosts share.</param>
-/// <param name="process">The disk of the process, which knows whether that has ended.</param>
+/// <param name="process">The process's own disk access, which knows whether the process has ended.</param>
 /// <param name="clock">The clock of the process.</param>
 internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProvider clock) : ISharedDisk
 {
@@ -17,7 +19,7 @@ internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProv
 
     public void Delete(string path) => Use(files => files.Remove(path));
 
-    /// <summary>Takes a millisecond, so that a fault or another host can come between two steps.</summary>
+    /// <summary>Runs the work after a millisecond, so that a fault or another host can act between two steps.</summary>
     public async Task<T> RunAsync<T>(Func<T> work)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(1), clock).ConfigureAwait(false);
@@ -63,7 +65,7 @@ internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProv
 
     public void Flush(string folder)
     {
-        // No fault of a test cluster takes a change back.
+        // Shared files never lose a write in a test cluster, so there is nothing to flush.
     }
 
     private SharedFile Find(string path) =>

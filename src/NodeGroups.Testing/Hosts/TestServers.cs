@@ -2,13 +2,15 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Gives a web application Microsoft's test server. The types are found by their public names, so that tests of
-/// workers need no ASP.NET Core.</summary>
+/// <summary>
+/// Replaces Kestrel with Microsoft's <c>TestServer</c> in a web application. The types are found by name, so that tests
+/// of worker services do not need ASP.NET Core.
+/// </summary>
 internal static class TestServers
 {
     private const string Package = "Microsoft.AspNetCore.TestHost";
 
-    /// <summary>Kestrel would open real sockets, at the same port for all hosts.</summary>
+    /// <summary>Replaces Kestrel, which would open real sockets on the same port for all hosts.</summary>
     /// <exception cref="InvalidOperationException">The tests lack the package of the test server.</exception>
     public static void ReplaceKestrel(IServiceCollection services)
     {

@@ -3,15 +3,14 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Testing;
 
-/// <summary>What the hosts of one test cluster share, in virtual or in real time. Thread-safe.</summary>
+/// <summary>
+/// The environment that the hosts of one test cluster share: clock, network, randomness, files and transcript.
+/// Thread-safe.
+/// </summary>
 internal sealed class World
 {
     private readonly TaskCompletionSource<Exception> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Creates a world.</summary>
-    /// <param name="seed">The seed of all chance.</param>
-    /// <param name="clock">The clock.</param>
-    /// <param name="transcript">The transcript.</param>
     public World(int seed, TimeProvider clock, Transcript transcript)
     {
         Seed = seed;
@@ -27,7 +26,9 @@ internal sealed class World
 
     public Transcript Transcript { get; }
 
-    /// <summary>Gets the root of all generators. It is only split, so that one part's draws move no other's.</summary>
+    /// <summary>
+    /// Gets the root random generator. Each component splits off its own, so that its draws affect no other.
+    /// </summary>
     public DeterministicRandom Random { get; }
 
     public TestNetwork Network { get; }
@@ -43,6 +44,6 @@ internal sealed class World
 
     public void Fail(Exception failure) => _failure.TrySetResult(failure);
 
-    /// <summary>Writes what the scenario does.</summary>
+    /// <summary>Writes a step of the scenario into the transcript.</summary>
     public void Log(string text) => Transcript.Write(Transcript.Scenario, text);
 }

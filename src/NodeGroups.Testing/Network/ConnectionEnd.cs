@@ -3,7 +3,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Testing;
 
-/// <summary>One end of a connection, like a socket. The network's lock guards it.</summary>
+/// <summary>One end of a simulated connection in a test cluster, like a socket. The network's lock guards it.</summary>
 internal sealed class ConnectionEnd
 {
     private readonly TransportPeer _peer;
@@ -73,7 +73,7 @@ internal sealed class ConnectionEnd
         }
     }
 
-    /// <summary>Sends on, as the wire has room again.</summary>
+    /// <summary>Sends more queued frames, because the wire has capacity again.</summary>
     public void OnArrived()
     {
         if (!_isClosed)

@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>A host's place in the network. It outlives the host's processes. The network's lock guards it.</summary>
+/// <summary>
+/// A test host's address and network state, including its partitions and delays. It outlives the host's processes. The
+/// network's lock guards it.
+/// </summary>
 internal sealed class Endpoint(NodeAddress address, string? zone, Uplink uplink)
 {
     /// <summary>The wires on which frames may wait for this host's slow process.</summary>
@@ -42,7 +45,8 @@ internal sealed class Endpoint(NodeAddress address, string? zone, Uplink uplink)
     /// <summary>Gets or sets whether nothing answers here: the machine has crashed, or its process is paused.</summary>
     public bool IsSilent { get; set; }
 
-    /// <summary>Gets the endpoints to which nothing gets from here, each with the time at which its cut started.
+    /// <summary>
+    /// Gets the endpoints that a partition keeps this endpoint from reaching, with the time at which it started.
     /// </summary>
     public Dictionary<Endpoint, TimeSpan> Cuts { get; } = [];
 
@@ -61,8 +65,10 @@ internal sealed class Endpoint(NodeAddress address, string? zone, Uplink uplink)
         return delay;
     }
 
-    /// <summary>A process that recovers works off what has waited for it. If the frames stayed late, it would seem
-    /// prompt to itself and hear nobody, as in a cut.</summary>
+    /// <summary>
+    /// Shortens the delay of waiting frames when the process recovers. Otherwise, the process would appear responsive
+    /// to itself but receive nothing, as in a partition.
+    /// </summary>
     private void Hurry()
     {
         _delayed.RemoveAll(static wire => wire.IsEmpty);

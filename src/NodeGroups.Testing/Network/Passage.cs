@@ -2,7 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>What one wire has waiting for one <see cref="Uplink"/>. The network's lock guards it.</summary>
+/// <summary>
+/// Queues the segments of one <see cref="Wire"/> that wait for a bandwidth-limited <see cref="Uplink"/>. The network's
+/// lock guards it.
+/// </summary>
 /// <param name="link">The link.</param>
 /// <param name="passOn">Takes a segment whose last byte has passed the link.</param>
 /// <param name="onRoom">Runs when fewer bytes wait.</param>

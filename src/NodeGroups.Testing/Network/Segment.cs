@@ -3,7 +3,12 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Frames, or the end of a connection. It is due after a delay in the receiver's process.</summary>
+/// <summary>
+/// The unit that a <see cref="Wire"/> delivers: a chunk of frames, or the signal that the connection has closed.
+/// </summary>
+/// <remarks>
+/// The arrival time <c>Due</c> includes <c>Delay</c>, which is the wait for a slow receiving process.
+/// </remarks>
 internal readonly record struct Segment(SendChunk Frames, PeerSignal End, TimeSpan Due = default, TimeSpan Delay = default)
 {
     public void Drop()

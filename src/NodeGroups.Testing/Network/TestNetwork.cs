@@ -2,7 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>The network of a test cluster: its endpoints, delays, losses and cuts. Thread-safe.</summary>
+/// <summary>
+/// The simulated network of a test cluster, with its endpoints, latency, loss and partitions. Thread-safe.
+/// </summary>
 /// <param name="clock">The cluster's clock.</param>
 /// <param name="random">Decides delays and losses.</param>
 /// <param name="transcript">Receives all frames.</param>
@@ -10,8 +12,9 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
 {
     private const int Port = 7400;
 
-    /// <summary>The time after which the system ends a connection that gets no answer, as <c>TcpOptions</c> sets
-    /// it.</summary>
+    /// <summary>
+    /// The time after which the operating system closes an unresponsive connection, as <c>TcpOptions</c> sets it.
+    /// </summary>
     private static readonly TimeSpan s_connectionTimeout = TimeSpan.FromSeconds(30);
 
     private readonly List<Endpoint> _endpoints = [];
@@ -46,7 +49,7 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
         }
     }
 
-    /// <summary>Lets an endpoint answer at its address, as a process starts there.</summary>
+    /// <summary>Makes an endpoint reachable at its address when its process starts.</summary>
     public void Activate(Endpoint endpoint) => Open(() =>
     {
         // What still waits for a crashed machine at this address now gets a reset.
@@ -109,8 +112,10 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
     /// <summary>Draws whether a frame is lost. The caller holds the lock.</summary>
     public bool DrawLoss() => Loss > 0 && random.NextDouble() < Loss;
 
-    /// <summary>Draws the time of one way. It varies by a quarter, so that each seed tries another order of events. The
-    /// caller holds the lock.</summary>
+    /// <summary>
+    /// Draws a one-way latency. It varies by a quarter, so that each seed tries another order of events. The caller
+    /// holds the lock.
+    /// </summary>
     public TimeSpan DrawLatency() => Latency * (0.75 + (random.NextDouble() / 2));
 
     /// <summary>Keeps a wire that cannot deliver until a route opens. The caller holds the lock.</summary>
@@ -119,7 +124,7 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
     /// <summary>Creates a timer that is not set yet, and runs its action under the lock.</summary>
     public ITimer CreateTimer(Action action)
     {
-        // The timer serves all later frames, so it must not keep the context of the first one's sender.
+        // The timer serves all later frames, so it must not capture the first sender's execution context.
         using AsyncFlowControl flow = ExecutionContext.SuppressFlow();
         return clock.CreateTimer(
             _ =>
@@ -146,8 +151,10 @@ internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random
         }
     }
 
-    /// <summary>Ends the connection across a cut that lasts. One direction suffices, because the acknowledgements
-    /// of the other one do not arrive.</summary>
+    /// <summary>
+    /// Closes the connection across a lasting partition. A one-way partition is enough, because it also blocks the TCP
+    /// acknowledgements of the other direction.
+    /// </summary>
     private async Task EndConnectionAsync(Endpoint from, Endpoint to, TimeSpan started)
     {
         await Task.Delay(s_connectionTimeout, clock).ConfigureAwait(false);

@@ -1,7 +1,9 @@
 namespace NodeGroups.Testing;
 
-/// <summary>The link by which a host sends, or a zone to another. If it has a limit, its connections take turns, so that a
-/// full one does not hold up the others. The network's lock guards it.</summary>
+/// <summary>
+/// Simulates the bandwidth of a test host's upload, or of one direction between two zones. Connections share a limit
+/// round-robin, so that a busy one does not block the others. The network's lock guards it.
+/// </summary>
 internal sealed class Uplink(TestNetwork network)
 {
     /// <summary>The bytes that a connection sends before the next one may.</summary>
@@ -18,7 +20,7 @@ internal sealed class Uplink(TestNetwork network)
         get;
         set
         {
-            // At a few bytes a second, a burst lasts a minute. The rest of it must not outlast that limit.
+            // At a very low limit, one burst can last a minute, so rescale its remaining time to the new limit.
             if (_waiting.Count > 0 && field is { } earlier && _burstEnd > network.Now)
             {
                 _burstEnd = network.Now + ((_burstEnd - network.Now) * (earlier / (double?)value ?? 0));
@@ -31,7 +33,7 @@ internal sealed class Uplink(TestNetwork network)
 
     public long BytesSent { get; set; }
 
-    /// <summary>Lets a connection take turns until it has nothing unsent.</summary>
+    /// <summary>Adds a connection to the round-robin until it has no unsent bytes.</summary>
     public void Add(Passage passage)
     {
         if (_waiting.Contains(passage))

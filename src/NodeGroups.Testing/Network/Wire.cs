@@ -3,21 +3,27 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Testing;
 
-/// <summary>One direction of a connection. As in TCP, what is sent arrives later and in order, and a cut holds it back
-/// until it heals. The network's lock guards it.</summary>
+/// <summary>
+/// One direction of a simulated connection in a test cluster. As in TCP, frames arrive in order after a delay, and wait
+/// during a partition. The network's lock guards it.
+/// </summary>
 internal sealed class Wire
 {
-    /// <summary>The bytes that may be on their way, as in the buffers of two sockets.</summary>
+    /// <summary>The bytes that may be in flight, as in the buffers of two sockets.</summary>
     private const int WindowBytes = 2 * 1024 * 1024;
 
     /// <summary>The bytes that may wait for a limited upload. The system keeps a socket's buffer small on a slow
     /// link.</summary>
     private const int UnsentLimit = 256 * 1024;
 
-    /// <summary>The same for a link between zones, whose router has one buffer for all connections.</summary>
+    /// <summary>
+    /// The bytes that may wait for a link between zones, whose router has one buffer for all connections.
+    /// </summary>
     private const int UncrossedLimit = 64 * 1024;
 
-    /// <summary>The longest time in which a process that continues reads what its system has received meanwhile.</summary>
+    /// <summary>
+    /// The longest time that a resumed process takes to read the frames that arrived during its pause.
+    /// </summary>
     private static readonly TimeSpan s_readingTime = TimeSpan.FromMilliseconds(1);
 
     private readonly TestNetwork _network;
@@ -32,7 +38,9 @@ internal sealed class Wire
     /// <summary>Whether the timer is set for the first segment, or the network keeps this wire as blocked.</summary>
     private bool _isWaiting;
 
-    /// <summary>Whether a cut has blocked the first segment, which then has to travel again. A pause loses no packet.</summary>
+    /// <summary>
+    /// Whether a partition blocked the first segment, which must then be retransmitted. A pause loses no packet.
+    /// </summary>
     private bool _wasCut;
 
     /// <param name="sender">The end that sends.</param>
@@ -78,7 +86,7 @@ internal sealed class Wire
     }
 
     /// <summary>Continues after a block, if the route is open again.</summary>
-    /// <returns>Whether the wire is no longer blocked.</returns>
+    /// <returns>Whether the wire is unblocked.</returns>
     public bool TryResume()
     {
         if (_segments.Count == 0)

@@ -3,7 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Testing;
 
-/// <summary>The command that starts this assembly with the dependencies of a scenario.</summary>
+/// <summary>
+/// Builds the <c>dotnet</c> command that runs a scenario in a child process, or replays it from a shell. The command
+/// starts this assembly with the scenario's dependencies.
+/// </summary>
 internal sealed class RunCommand(RunRequest request)
 {
     private readonly string[] _start = ["exec", .. FindConfiguration(request), typeof(RunCommand).Assembly.Location];
@@ -37,7 +40,7 @@ internal sealed class RunCommand(RunRequest request)
         };
         start.Environment[RunSettings.ProcessorVariable] = RunSettings.Processors;
 
-        // These win over a size of the pool in the tests' runtimeconfig.json.
+        // These variables override a thread pool size in the tests' runtimeconfig.json.
         start.Environment["DOTNET_ThreadPool_ForceMinWorkerThreads"] = "1";
         start.Environment["DOTNET_ThreadPool_ForceMaxWorkerThreads"] = "1";
         start.Environment["DOTNET_ThreadPool_UseWindowsThreadPool"] = "0";
@@ -50,15 +53,17 @@ internal sealed class RunCommand(RunRequest request)
         start.Environment["DOTNET_TieredPGO"] = "0";
         if (request.SharesProcess)
         {
-            // Such a process lives so long that it would compile most of the library twice.
+            // A shared process lives long enough that tiered compilation would compile most of the library twice.
             start.Environment["DOTNET_TieredCompilation"] = "0";
         }
 
         return start;
     }
 
-    /// <summary>Returns the arguments that name the files of the scenario's assembly. A class library has none, and
-    /// gets those of the tests that run.</summary>
+    /// <summary>
+    /// Returns the arguments that name the scenario's runtimeconfig.json and deps.json. A class library has no such
+    /// pair, so it uses the files of the running tests.
+    /// </summary>
     private static string[] FindConfiguration(RunRequest request)
     {
         const string Dependencies = ".deps.json";
@@ -77,7 +82,7 @@ internal sealed class RunCommand(RunRequest request)
             + "Run the tests from the output of a normal build, not as a single file or a native program.");
     }
 
-    /// <summary>Returns the <c>dotnet</c> of the runtime that runs, which need not be on the path.</summary>
+    /// <summary>Returns the <c>dotnet</c> executable of the current runtime, which need not be on the path.</summary>
     private static string FindDotnet()
     {
         string name = OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet";

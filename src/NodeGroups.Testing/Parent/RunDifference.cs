@@ -1,6 +1,6 @@
 namespace NodeGroups.Testing;
 
-/// <summary>Explains where two runs of one seed part.</summary>
+/// <summary>Compares two virtual runs of the same seed, and explains where they diverge.</summary>
 internal static class RunDifference
 {
     private const string Advice =
@@ -8,7 +8,7 @@ internal static class RunDifference
         + "Stopwatch, Guid.NewGuid, Random.Shared, a socket, a thread, or a loop over a ConcurrentDictionary or over "
         + "hash codes of strings.";
 
-    /// <returns>A failed result that ends where the runs part; null if they are alike.</returns>
+    /// <returns>A failed result that ends where the runs diverge; null if they are the same.</returns>
     public static RunResult? Find(RunResult one, RunResult other)
     {
         if (one.Hash == other.Hash && one.Elapsed == other.Elapsed && one.Failure is null == other.Failure is null)

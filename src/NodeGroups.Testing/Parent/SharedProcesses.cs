@@ -2,7 +2,10 @@ using System.Collections.Concurrent;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Runs requests in processes that have served other tests. See <see cref="RunSettings.ShareSwitch"/>.</summary>
+/// <summary>
+/// A pool of child processes that are reused for virtual runs, to speed up the library's own tests. See
+/// <see cref="RunSettings.ShareSwitch"/>.
+/// </summary>
 internal static class SharedProcesses
 {
     /// <summary>The idle processes by their configuration. They end when this process does.</summary>
@@ -36,7 +39,10 @@ internal static class SharedProcesses
             : results;
     }
 
-    /// <summary>Repeats a failed request in a new process, as its replay command does. It fails either way.</summary>
+    /// <summary>
+    /// Repeats a failed request in a new process, to find out whether an earlier test caused the failure. The result is
+    /// a failure either way.
+    /// </summary>
     private static async Task<List<RunResult>> ExplainAsync(
         RunRequest request, List<RunResult> results, CancellationToken cancellationToken)
     {

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Describes a failed run for people.</summary>
+/// <summary>
+/// Formats the message of a failed test run: its cause, logged exceptions, last lines and replay command.
+/// </summary>
 internal static class FailureText
 {
     /// <summary>The number of different stack traces from the log that a failure shows.</summary>

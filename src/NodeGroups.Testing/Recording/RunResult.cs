@@ -1,6 +1,8 @@
 namespace NodeGroups.Testing;
 
-/// <summary>How a run has ended. The run's process writes it into a file for the test's process.</summary>
+/// <summary>
+/// The result of one run of a test scenario. A child process passes it to the test's process through a file.
+/// </summary>
 /// <param name="Seed">The seed.</param>
 /// <param name="Elapsed">The time at the end.</param>
 /// <param name="Hash">The hash of all lines and frames.</param>
@@ -8,7 +10,7 @@ namespace NodeGroups.Testing;
 /// <param name="Failure">The cause of the failure, with its stack; null if the run has passed.</param>
 internal sealed record RunResult(int Seed, TimeSpan Elapsed, ulong Hash, TranscriptLine[] Lines, string? Failure)
 {
-    /// <summary>The number of lines that each of many runs keeps.</summary>
+    /// <summary>The number of lines that <see cref="Shorten"/> keeps.</summary>
     private const int ShortLines = 100;
 
     public static RunResult Of(int seed, TimeSpan elapsed, Transcript transcript, string? failure) =>

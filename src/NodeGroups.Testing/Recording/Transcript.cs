@@ -5,7 +5,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Records a run: its latest lines, and a hash of all lines and frames. Thread-safe.</summary>
+/// <summary>
+/// Records a run of a test cluster: its latest lines, and a hash of lines and frames that shows whether two runs were
+/// the same. Thread-safe.
+/// </summary>
 /// <param name="elapsed">Returns the time since the run started.</param>
 /// <param name="echo">Receives each line at once; null for nothing.</param>
 internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null)
@@ -19,8 +22,10 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
     private const int LastOwnLines = 20;
     private const int LastLibraryLines = 8;
 
-    /// <summary>For the library's own tests. An application's frames may carry random bytes that it cannot avoid, such
-    /// as the key of a session.</summary>
+    /// <summary>
+    /// Whether to hash the content of frames, which only the library's own tests do. An application's frames can
+    /// contain unavoidable random bytes, such as a session key.
+    /// </summary>
     private static readonly bool s_hashesFrameBytes =
         AppContext.TryGetSwitch("NodeGroups.Testing.HashFrameBytes", out bool isOn) && isOn;
 
@@ -46,8 +51,10 @@ internal sealed class Transcript(Func<TimeSpan> elapsed, TextWriter? echo = null
     public static string Format(TimeSpan time) =>
         string.Create(CultureInfo.InvariantCulture, $@"{(long)time.TotalHours:00}:{time:mm\:ss\.fff}");
 
-    /// <summary>Returns the lines that explain a failure best. Nodes write many in a fault, which must not displace
-    /// those of the application.</summary>
+    /// <summary>
+    /// Returns the last lines to show for a failure. The library's lines have their own limit, because nodes log so
+    /// much during a fault that they would displace the application's lines.
+    /// </summary>
     public static IEnumerable<TranscriptLine> ChooseLast(IReadOnlyList<TranscriptLine> lines) =>
         lines.Where(static line => !line.IsOfLibrary).TakeLast(LastOwnLines)
             .Concat(lines.Where(static line => line.IsOfLibrary).TakeLast(LastLibraryLines))

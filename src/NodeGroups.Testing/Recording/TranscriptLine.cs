@@ -1,7 +1,7 @@
 namespace NodeGroups.Testing;
 
 /// <summary>A line of a run's transcript.</summary>
-/// <param name="Number">Its place among all lines of the run, from 0.</param>
+/// <param name="Number">The line's position in the run, from 0.</param>
 /// <param name="Text">The time, the source and what happened.</param>
 /// <param name="Hash">The hash of the run up to here: of its lines and its frames.</param>
 /// <param name="IsOfLibrary">Whether a node wrote it, and not the application or the scenario.</param>

@@ -2,18 +2,19 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Writes the log of a host's process into the transcript.</summary>
+/// <summary>A logger provider that writes the log of a test host's process into the run's transcript.</summary>
 internal sealed class TranscriptLoggers(Transcript transcript, string host) : ILoggerProvider
 {
     private static readonly string[] s_levels = ["trace", "debug", "info", "warning", "error", "critical"];
 
     private volatile bool _isMuted;
 
-    /// <summary>Gets the exception of a background service for which the host stops; null if it has logged
-    /// none.</summary>
+    /// <summary>
+    /// Gets the exception of the background service that made the host shut down; null if none was logged.
+    /// </summary>
     public Exception? ServiceFailure { get; private set; }
 
-    /// <summary>Drops all further lines, as the process has died.</summary>
+    /// <summary>Drops all further log entries, because the process has ended.</summary>
     public void Mute() => _isMuted = true;
 
     public ILogger CreateLogger(string categoryName) => new Logger(this, categoryName);
@@ -25,7 +26,10 @@ internal sealed class TranscriptLoggers(Transcript transcript, string host) : IL
     private static bool IsOfLibrary(string category) => category is LogCategories.Node or LogCategories.Transport
         or LogCategories.Groups or LogCategories.Calls or LogCategories.Processes;
 
-    /// <summary>Such lines have real durations and random ids, which an application cannot change.</summary>
+    /// <summary>
+    /// Returns whether a category is .NET's own. Its entries have real durations and random IDs, so they are not
+    /// hashed.
+    /// </summary>
     private static bool IsOfFramework(string category) =>
         category.StartsWith("Microsoft.", StringComparison.Ordinal) || category.StartsWith("System.", StringComparison.Ordinal);
 

@@ -5,7 +5,9 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Carries the argument of a scenario to another process, as JSON.</summary>
+/// <summary>
+/// Serializes a scenario's argument as JSON for the child process, and rejects values that would change.
+/// </summary>
 internal static class ScenarioArgument
 {
     private static readonly JsonSerializerOptions s_json = new()
@@ -15,7 +17,7 @@ internal static class ScenarioArgument
         TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RefuseLosses } },
     };
 
-    /// <exception cref="ArgumentException">The value would not arrive as it is.</exception>
+    /// <exception cref="ArgumentException">The value does not survive a JSON round trip.</exception>
     public static string Write<T>(T argument)
     {
         const string advice = "Pass plain values, such as numbers, strings, lists, tuples or records.";
@@ -39,7 +41,9 @@ internal static class ScenarioArgument
 
     public static object? Read(string json, Type type) => JsonSerializer.Deserialize(json, type, s_json);
 
-    /// <summary>Refuses, at any depth, what would arrive as something else although its JSON stays the same.</summary>
+    /// <summary>
+    /// Rejects nested or top-level values that lose their type or state although their JSON round-trips.
+    /// </summary>
     private static void RefuseLosses(JsonTypeInfo info)
     {
         if (info.Type == typeof(object))

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Testing;
 
-/// <summary>The name by which another process finds a scenario.</summary>
+/// <summary>Identifies a test scenario's method, so that a child process can load it by reflection.</summary>
 /// <param name="AssemblyPath">The file of its assembly.</param>
 /// <param name="Type">The full name of its type.</param>
 /// <param name="Method">The name of its method.</param>
@@ -81,7 +81,7 @@ internal sealed record ScenarioName(string AssemblyPath, string Type, string Met
             return type == method.DeclaringType && !FieldsOf(type).Any() ? [] : [$"this ({type.Name})"];
         }
 
-        // The compiler names the field of "this" and those of enclosing closures with signs that no variable has.
+        // The compiler's fields for "this" and for enclosing closures have names that no variable can have.
         return FieldsOf(type).SelectMany(field => field.Name switch
         {
             "<>4__this" => [$"this ({field.FieldType.Name})"],

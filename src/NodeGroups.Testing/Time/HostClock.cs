@@ -1,6 +1,9 @@
 namespace NodeGroups.Testing;
 
-/// <summary>The clock of a host's process. While the process is frozen, its timers wait. Thread-safe.</summary>
+/// <summary>
+/// The <see cref="TimeProvider"/> of a test host's process. It adds the host's clock offset and lag, and holds timers
+/// back while the process is paused or dead. Thread-safe.
+/// </summary>
 /// <param name="cluster">The cluster's clock.</param>
 /// <param name="offset">Returns how far the host's date and time are ahead of the cluster's.</param>
 /// <param name="lag">Returns how late a timer fires.</param>
@@ -70,7 +73,7 @@ internal sealed class HostClock(TimeProvider cluster, Func<TimeSpan> offset, Fun
             {
                 if (_isLagging && dueTime == TimeSpan.Zero && period == _period)
                 {
-                    // Otherwise a timer that is often set to a time that has passed would never fire.
+                    // Keep the pending delay. Otherwise, a timer that is repeatedly set to zero would never fire.
                     return true;
                 }
 

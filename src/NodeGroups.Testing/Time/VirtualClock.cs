@@ -1,7 +1,9 @@
 namespace NodeGroups.Testing;
 
-/// <summary>The time of a virtual run. It stands still until <see cref="FireNext"/> moves it to the next timer. For
-/// the thread that creates it.</summary>
+/// <summary>
+/// The clock of a virtual run. Time stands still until <see cref="FireNext"/> advances it to the next timer. Only the
+/// thread that created the clock may use it.
+/// </summary>
 /// <param name="onOtherThread">Is called by any other thread that uses the clock.</param>
 internal sealed class VirtualClock(Action onOtherThread) : TimeProvider
 {
@@ -9,8 +11,10 @@ internal sealed class VirtualClock(Action onOtherThread) : TimeProvider
 
     private readonly int _thread = Environment.CurrentManagedThreadId;
 
-    /// <summary>Timers of one time fire in the order in which they were set. A timer that is changed leaves its old
-    /// entry behind, which its sequence number shows.</summary>
+    /// <summary>
+    /// Timers with the same due time fire in the order in which they were set. Changing a timer leaves a stale entry,
+    /// which is recognized by its sequence number.
+    /// </summary>
     private readonly PriorityQueue<VirtualTimer, (long Due, long Sequence)> _timers = new();
     private long _now;
     private long _sequence;
@@ -72,7 +76,7 @@ internal sealed class VirtualClock(Action onOtherThread) : TimeProvider
         private (TimerCallback Callback, object? State)? _target = (callback, state);
         private TimeSpan _period;
 
-        /// <summary>Gets the number of the entry that counts; 0 while the timer is not set.</summary>
+        /// <summary>Gets the sequence number of the timer's valid queue entry; 0 while the timer is not set.</summary>
         public long Sequence { get; private set; }
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
