@@ -3,7 +3,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tool;
 
-/// <summary>What the command line and the variables say.</summary>
+/// <summary>The CLI's validated settings, from its command line and from environment variables.</summary>
 internal sealed class Arguments
 {
     public const string NodeVariable = MisspeltVariables.NodeVariable;
@@ -26,7 +26,7 @@ internal sealed class Arguments
     private readonly NodeVariables _variables;
 
     /// <summary>Reads the arguments.</summary>
-    /// <exception cref="ToolException">They are wrong.</exception>
+    /// <exception cref="ToolException">The arguments are invalid.</exception>
     public Arguments(IReadOnlyList<string> args, Func<string, string?> environment)
     {
         _environment = environment;
@@ -57,7 +57,7 @@ internal sealed class Arguments
     /// <inheritdoc cref="TypedLine.Command"/>
     public string Command => _line.Command;
 
-    /// <summary>Gets the values after the command; null for one that is left out.</summary>
+    /// <summary>Gets a positional argument of the command; null if it was omitted.</summary>
     public string? this[int index] => _line.Values.ElementAtOrDefault(index);
 
     /// <summary>Gets a sentence for each variable that is misspelt.</summary>
@@ -71,7 +71,7 @@ internal sealed class Arguments
 
     public string CacheName => _options.TryGetValue("--name", out string? name) ? CheckName("--name", name) : "default";
 
-    /// <summary>Gets the start of the keys to remove, as it was typed; null if there is none.</summary>
+    /// <summary>Gets the prefix of the cache keys to remove, as typed; null if there is none.</summary>
     public string? Prefix => _options.GetValueOrDefault("--prefix");
 
     public TimeSpan Timeout => Filled("--timeout") is not { } text ? TimeSpan.FromSeconds(5)
@@ -81,7 +81,7 @@ internal sealed class Arguments
 
     public string FormatHelp() => _line.FormatHelp();
 
-    /// <summary>Returns the addresses of the nodes to try in turn; at least one.</summary>
+    /// <summary>Returns the addresses of the nodes to try, in order; at least one.</summary>
     public IReadOnlyList<NodeAddress> FindNodes() =>
         Filled("--node") is { } given ? [ReadNode("--node", given)]
         : Filled("--seeds-folder") is { } folder ? ListedNodes.Read(folder, ClusterId)
@@ -121,8 +121,9 @@ internal sealed class Arguments
         : throw ToolException.Usage(
             $"{place} must be a name made of letters, digits, '.', '_', '-' and ':', not '{name}'.");
 
-    /// <summary>Returns where the node listens in whose environment the command runs; null if that is
-    /// unknown.</summary>
+    /// <summary>
+    /// Returns the address of the local node, from the application's environment variables; null if it is unknown.
+    /// </summary>
     private NodeAddress? FindOwnNode()
     {
         if (FindVariable("Listen") is not var (variable, text) || SettingText.FindAddress(text) is { Port: 0 })
@@ -164,7 +165,7 @@ internal sealed class Arguments
     private string? Filled(string option) =>
         _options.GetValueOrDefault(option)?.Trim() is { Length: > 0 } text ? text : null;
 
-    /// <exception cref="ToolException">The line is no command, or its options contradict each other.</exception>
+    /// <exception cref="ToolException">The command is invalid, or its options contradict each other.</exception>
     private void Check()
     {
         _line.CheckCommand();

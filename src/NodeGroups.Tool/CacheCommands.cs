@@ -3,7 +3,7 @@ using System.Text.Json;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The commands that show and clear the distributed cache.</summary>
+/// <summary>The CLI commands that show and clear the distributed cache.</summary>
 internal static class CacheCommands
 {
     /// <summary>The time for all removals, which the queried node reports in one reply.</summary>

@@ -4,7 +4,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The commands that reach members through the queried node.</summary>
+/// <summary>
+/// The CLI commands <c>ping</c>, <c>call</c>, <c>send</c> and <c>stop</c>, which reach members through the connected
+/// node.
+/// </summary>
 internal static class CallCommands
 {
     /// <summary>How many members of a group are called at a time.</summary>

@@ -3,7 +3,7 @@ using System.CommandLine.Help;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Declares the commands, their values and their options, and writes their help.</summary>
+/// <summary>Declares the CLI's commands, arguments and options, and formats their help.</summary>
 internal static class CommandSyntax
 {
     private const int HelpWidth = 80;
@@ -41,7 +41,7 @@ internal static class CommandSyntax
         ["--all"] = ["cache clear"],
     };
 
-    /// <summary>Creates the root command. It has all options, because those may also stand before a command.</summary>
+    /// <summary>Creates the root command. It owns all options, so that they can also precede a command.</summary>
     public static Command Create() => new("nodegroups", "Queries a NodeGroups cluster through one of its nodes, without joining it.")
     {
         new Command("status", "Shows whether all nodes are up, and lists those that are not."),
@@ -103,7 +103,7 @@ internal static class CommandSyntax
         Flag("--json", "Prints one JSON object per line, including errors."),
         Flag("--version", "Prints the version."),
 
-        // The usual further aliases, such as /h, can be keys of values.
+        // Omit the other usual aliases, such as /h, because they can be keys of shared values.
         new HelpOption("--help", "-h") { Description = "Prints the help of a command.", Action = new HelpAction { MaxWidth = HelpWidth } },
     };
 

@@ -2,7 +2,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The commands about cluster keys, which query no node.</summary>
+/// <summary>The CLI commands that create a cluster key and show key IDs. They connect to no node.</summary>
 internal static class KeyCommands
 {
     public static int Run(Arguments arguments, Output output)
@@ -19,8 +19,7 @@ internal static class KeyCommands
         return ToolExitCode.Ok;
     }
 
-    /// <summary>Prints the ids by which logs and statuses name the keys of a file, the first one first: nodes show
-    /// that.</summary>
+    /// <summary>Prints the IDs by which logs and statuses name the keys of a file. Nodes show the first ID.</summary>
     private static void WriteIds(string file, string clusterId, Output output)
     {
         try

@@ -4,13 +4,13 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Finds a running node in a seeds folder, which also lists nodes that were killed.</summary>
+/// <summary>Finds a running node for the CLI in a seeds folder, which can also list nodes that were killed.</summary>
 internal static class ListedNodes
 {
-    /// <summary>The number of silent addresses to wait for, as each takes seconds.</summary>
+    /// <summary>The number of connection timeouts after which the search ends, because each takes seconds.</summary>
     private const int TimeoutLimit = 4;
 
-    /// <summary>Returns the nodes of a cluster, the one that has written last first.</summary>
+    /// <summary>Returns the nodes of a cluster, the most recently updated first.</summary>
     /// <exception cref="ToolException">The folder cannot be read, or lists no node.</exception>
     public static IReadOnlyList<NodeAddress> Read(string folder, string clusterId)
     {
@@ -34,10 +34,13 @@ internal static class ListedNodes
             + "cluster with --cluster. Each subfolder is named after a cluster.");
     }
 
-    /// <summary>Connects to the first node that accepts. If none does, a refusal says more than a closed port.</summary>
+    /// <summary>
+    /// Connects to the first node that accepts. If none does, a failed handshake is reported in preference to other
+    /// errors, because it is more informative.
+    /// </summary>
     /// <param name="nodes">At least one address.</param>
     /// <param name="connect">Connects to one.</param>
-    /// <param name="chosen">Gets the address that the result or the exception is about.</param>
+    /// <param name="chosen">Receives the address to which the result or the exception refers.</param>
     public static async Task<MemberClient> ConnectAsync(
         IReadOnlyList<NodeAddress> nodes, Func<NodeAddress, Task<MemberClient>> connect, Action<NodeAddress> chosen)
     {

@@ -4,7 +4,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The answer of a member to a call.</summary>
+/// <summary>A member's reply to a call from the CLI, or the call's error. It prints itself as text or JSON.</summary>
 internal sealed record MemberAnswer(
     MemberRow Member, CallResult Result, string ErrorText, ReadOnlyMemory<byte> Value, TimeSpan RoundTrip)
 {
@@ -13,7 +13,7 @@ internal sealed record MemberAnswer(
         ? null
         : new CallError(CallErrors.ToStatus(Result), Result, ErrorText).ToString();
 
-    /// <summary>Gets whether the member has what was called.</summary>
+    /// <summary>Gets whether the member knows the method, service and group that were called.</summary>
     public bool IsKnown =>
         Result is not (CallResult.UnknownMethod or CallResult.UnknownService or CallResult.UnknownGroup);
 
@@ -44,7 +44,7 @@ internal sealed record MemberAnswer(
         }
         else
         {
-            // The names of the result are for programs.
+            // Prefer the plain error text, because the result's name is meant for programs.
             string? problem = error is null || Result == CallResult.Replied ? error
                 : ErrorText.Length > 0 ? ErrorText
                 : error;

@@ -10,11 +10,13 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tool;
 
-/// <summary>A connection to one member, over which its methods are called. It joins no cluster: the member sees a
-/// caller that is in no view.</summary>
+/// <summary>The CLI's connection to one member, over which it calls methods without joining the cluster.</summary>
 internal sealed class MemberClient : IAsyncDisposable
 {
-    /// <summary>How much longer than the member this side waits, so that the member can report a time-out.</summary>
+    /// <summary>
+    /// The extra time to wait for a reply, so that the member can report a timeout. It also limits the wait for the
+    /// connection to close.
+    /// </summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<CallReply>> _waiting = new();
@@ -32,7 +34,6 @@ internal sealed class MemberClient : IAsyncDisposable
         _reading = ReadAsync();
     }
 
-    /// <summary>Gets the member at the other end.</summary>
     public Peer Member { get; }
 
     /// <summary>Connects to the member at an address.</summary>
@@ -45,7 +46,7 @@ internal sealed class MemberClient : IAsyncDisposable
     {
         NodeId id = NodeId.Create(new DeterministicRandom((ulong)Random.Shared.NextInt64()));
 
-        // The member stores its callers by address. This one is unique, and leads nowhere.
+        // The member stores its callers by address, so use an address that is unique and cannot be resolved.
         NodeAddress own = new($"tool-{id}.invalid", 1);
         TransportContext context = new()
         {
@@ -112,7 +113,7 @@ internal sealed class MemberClient : IAsyncDisposable
     public static string DescribeTimeout(string method, TimeSpan timeout) =>
         CallErrors.DescribeTimeout(method, timeout, "--timeout");
 
-    /// <summary>Closes the connection in order, so that the member logs nothing.</summary>
+    /// <summary>Closes the connection gracefully, so that the member logs nothing.</summary>
     public async ValueTask DisposeAsync()
     {
         try

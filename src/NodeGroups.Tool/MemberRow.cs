@@ -3,7 +3,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Tool;
 
-/// <summary>A member in a report or a view, as another node sent it.</summary>
+/// <summary>Reads the properties that the CLI prints for one member from the JSON of a report or a view.</summary>
 internal sealed class MemberRow(JsonElement json)
 {
     public JsonElement Json => json;
@@ -25,8 +25,10 @@ internal sealed class MemberRow(JsonElement json)
 
     public bool IsGone => State is "Failed" or "Left";
 
-    /// <summary>Gets the state in the words of the live page. Reports have its name, views its number, changes their
-    /// kind.</summary>
+    /// <summary>
+    /// Gets the state in the words of the live page. A report gives the state by name, a view by number, and a
+    /// membership change by its kind.
+    /// </summary>
     public string State { get; } =
         (json.TryGetProperty("status", out JsonElement state) || json.TryGetProperty("kind", out state)
             ? state.ToString()
@@ -47,7 +49,7 @@ internal sealed class MemberRow(JsonElement json)
 
     public bool HasSentStatus => Text(json, "roundTrip").Length > 0;
 
-    /// <summary>Gets why it failed, to be put after a text: the first sentence. Empty if unknown.</summary>
+    /// <summary>Gets a colon and the first sentence of the failure's cause; empty if the cause is unknown.</summary>
     public string Reason =>
         Text(json, "cause") is { Length: > 0 } cause ? $": {cause.Split(". ")[0].TrimEnd('.')}" : string.Empty;
 
@@ -104,12 +106,14 @@ internal sealed class MemberRow(JsonElement json)
     public int RejectedSettings =>
         json.TryGetProperty("rejectedSettings", out JsonElement count) ? count.GetInt32() : 0;
 
-    /// <summary>Gets the groups in which its work keeps failing. Nodes of 0.1.1443 or older report none.</summary>
+    /// <summary>
+    /// Gets the groups in which the member's jobs keep failing. Nodes of 0.1.1443 or older report none.
+    /// </summary>
     public string FailingWork => json.TryGetProperty("failingWork", out JsonElement groups)
         ? string.Join(", ", groups.EnumerateArray())
         : string.Empty;
 
-    /// <summary>Gets whether it answers the others late. Nodes of 0.1.1752 or older do not report that.</summary>
+    /// <summary>Gets whether the member responds slowly. Nodes of 0.1.1752 or older do not report that.</summary>
     public bool IsSlow => json.TryGetProperty("isSlow", out JsonElement isSlow) && isSlow.GetBoolean();
 
     /// <summary>Reads the members of a report or a view, or the changes of a report.</summary>
@@ -131,7 +135,9 @@ internal sealed class MemberRow(JsonElement json)
         return rows;
     }
 
-    /// <summary>Returns whether a user means this member by a name, an address, or an id or its start.</summary>
+    /// <summary>
+    /// Returns whether a text is this member's name, address or ID, or an ID prefix of at least four characters.
+    /// </summary>
     public bool IsMeantBy(string text) => Name == text
         || string.Equals(Address, text, StringComparison.OrdinalIgnoreCase)
         || (text.Length >= 4 && Id.StartsWith(text, StringComparison.OrdinalIgnoreCase));

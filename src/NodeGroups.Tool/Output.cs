@@ -6,12 +6,14 @@ using System.Text.Json;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Writes lines of text or of JSON. Names and messages of other nodes cannot drive the terminal.</summary>
+/// <summary>
+/// Writes the CLI's output as text or JSON. It sanitizes control characters, so that text from other nodes cannot
+/// control the terminal.
+/// </summary>
 internal sealed class Output(TextWriter writer, bool isJson)
 {
     private static readonly JsonWriterOptions s_json = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Gets whether each line is a JSON object.</summary>
     public bool IsJson => isJson;
 
     /// <exception cref="ToolException">The output cannot be written.</exception>
@@ -21,7 +23,6 @@ internal sealed class Output(TextWriter writer, bool isJson)
     /// <exception cref="ToolException">The output cannot be written.</exception>
     public void Text(string text) => Write(writer.Write, text);
 
-    /// <summary>Writes JSON as one line.</summary>
     public void Json(JsonElement element) => Line(ToLine(element.WriteTo));
 
     /// <summary>Writes an object with the properties that a function adds, as one line.</summary>
@@ -70,7 +71,6 @@ internal sealed class Output(TextWriter writer, bool isJson)
         }
     }
 
-    /// <summary>Returns JSON in one line.</summary>
     public static string ToLine(Action<Utf8JsonWriter> write)
     {
         ArrayBufferWriter<byte> bytes = new();
@@ -107,7 +107,7 @@ internal sealed class Output(TextWriter writer, bool isJson)
         }
     }
 
-    /// <summary>Rounds to two digits.</summary>
+    /// <summary>Rounds for display: to two decimals below 1, one decimal below 10, and none above.</summary>
     private static string Round(double milliseconds) => milliseconds.ToString(
         milliseconds < 0.995 ? "0.##" : milliseconds < 9.95 ? "0.#" : "0", CultureInfo.InvariantCulture);
 

@@ -5,13 +5,13 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Explains failures to the user.</summary>
+/// <summary>Translates exceptions into the CLI's error messages and exit codes.</summary>
 internal static class Problems
 {
-    /// <summary>How a member of another cluster starts its refusal. The name of that cluster follows.</summary>
+    /// <summary>The prefix of the rejection by a member of another cluster. That cluster's ID follows.</summary>
     private const string OtherCluster = "cluster '";
 
-    /// <summary>Returns the line and exit code of a failure; null if it is a defect of this program.</summary>
+    /// <summary>Returns the message and exit code for a failure; null if the failure is a bug in the CLI.</summary>
     /// <param name="exception">The failure.</param>
     /// <param name="address">The address of the node to query.</param>
     public static ToolException? Explain(Exception exception, NodeAddress address) => exception switch

@@ -3,10 +3,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The commands that show the cluster as the queried node sees it.</summary>
+/// <summary>
+/// The CLI commands <c>status</c> and <c>members</c>, which show the cluster as the connected node sees it.
+/// </summary>
 internal static class ReportCommands
 {
-    /// <summary>Prints the sentence of the live page, and who is missing.</summary>
+    /// <summary>
+    /// Prints the cluster's summary from the live page, the members that are not up, and other problems.
+    /// </summary>
     public static async Task<int> StatusAsync(Session session, CancellationToken cancellationToken)
     {
         using JsonDocument document = await session.GetReportAsync(cancellationToken);
@@ -57,7 +61,9 @@ internal static class ReportCommands
         return exitCode;
     }
 
-    /// <summary>Names the running members whose status has not arrived. Their silence must not pass for health.</summary>
+    /// <summary>
+    /// Names the running members whose status has not arrived, so that they are not mistaken for healthy.
+    /// </summary>
     public static void WriteMissingStatuses(List<MemberRow> members, Output output)
     {
         const int NameLimit = 5;
@@ -104,8 +110,9 @@ internal static class ReportCommands
         }
     }
 
-    /// <summary>Prints who was refused lately: a node that is missing may have another key. Old nodes do not report
-    /// it.</summary>
+    /// <summary>
+    /// Prints recently refused connections, because a missing node may have another key. Old nodes report none.
+    /// </summary>
     private static void WriteRefusals(JsonElement report, Output output)
     {
         if (!report.TryGetProperty("refusals", out JsonElement refusals))
@@ -179,7 +186,7 @@ internal static class ReportCommands
         static string OrDash(string text) => text.Length > 0 ? text : "-";
     }
 
-    /// <summary>Adds the figures and the failed members of a report to those of a view.</summary>
+    /// <summary>Adds a report's statistics and failed members to the members of a view.</summary>
     private static List<MemberRow> Merge(List<MemberRow> view, string group, JsonDocument report)
     {
         HashSet<string> missing = [.. view.Select(static member => member.Id)];

@@ -6,9 +6,13 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The tools of a command: the connection to the queried node, and the output.</summary>
-/// <remarks>JSON is written and read by hand: the types that the library has for it would take the runtime longer to
-/// prepare than all else that a command does.</remarks>
+/// <summary>
+/// The context of one CLI command: its arguments, its output, and the requests that it can send to the connected node.
+/// </summary>
+/// <remarks>
+/// JSON is written and read directly, because initializing the library's serializers would take longer than the rest of
+/// the command.
+/// </remarks>
 internal sealed class Session(MemberClient client, Arguments arguments, Output output) : IAsyncDisposable
 {
     /// <summary>How much longer a forwarded call may take, so that the queried node can report a time-out.</summary>
@@ -16,7 +20,9 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
 
     private static readonly byte[] s_nothing = "{}"u8.ToArray();
 
-    /// <summary>The trace of all calls of the command. Members record it: an operator looks for it.</summary>
+    /// <summary>
+    /// The W3C trace context of the command's calls. It is marked as sampled, so that an operator can find the trace.
+    /// </summary>
     private readonly string _trace = $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-01";
 
     public Arguments Arguments => arguments;
@@ -46,11 +52,11 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
         }
     }
 
-    /// <summary>Gets the members that a user means by a text.</summary>
+    /// <summary>Gets the members whose name, address or ID matches a text.</summary>
     public async Task<List<MemberRow>> FindNamedAsync(string text, CancellationToken cancellationToken) =>
         (await FindMembersAsync("all", cancellationToken))!.FindAll(member => member.IsMeantBy(text));
 
-    /// <summary>Gets the member that a user means by a text.</summary>
+    /// <summary>Gets the one member whose name, address or ID matches a text.</summary>
     /// <param name="text">The text.</param>
     /// <param name="cancellationToken">Cancels the search.</param>
     /// <param name="kind">What the text could name.</param>
@@ -69,8 +75,10 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
         };
     }
 
-    /// <summary>Calls a member. If it is the queried node, the call is direct, so it sees the true caller; others are
-    /// called through that node.</summary>
+    /// <summary>
+    /// Calls a member through the connected node. If the member is that node, the call is direct, so that its handler
+    /// sees the true caller.
+    /// </summary>
     /// <param name="member">The member.</param>
     /// <param name="group">The group through which it is called; empty for none.</param>
     /// <param name="method">The method's name.</param>
@@ -106,7 +114,7 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
 
         MemberAnswer CreateAnswer(CallResult result, string error, ReadOnlyMemory<byte> value, TimeSpan roundTrip)
         {
-            // The text of a forwarding node names the library's option instead of the flag.
+            // A forwarding node's timeout message names the library's option instead of --timeout.
             string text = result == CallResult.TimedOut ? MemberClient.DescribeTimeout(method, timeout) : error;
             return new MemberAnswer(member, result, text, value, roundTrip);
         }
@@ -145,8 +153,9 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
         }
     }
 
-    /// <summary>Calls a method of the library on the queried node, with an object of the properties that a function
-    /// adds.</summary>
+    /// <summary>
+    /// Calls a built-in method of the connected node. A callback writes the properties of the JSON request.
+    /// </summary>
     public async Task<JsonElement> CallNodeAsync(
         string method, Action<Utf8JsonWriter> addProperties, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -170,10 +179,12 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
 
     public ValueTask DisposeAsync() => client.DisposeAsync();
 
-    /// <summary>Returns the trace of a call. Those of the library have none.</summary>
+    /// <summary>Returns the trace context for a call; empty for the library's built-in methods.</summary>
     private string TraceOf(string method) => ReservedNames.Contains(method) ? string.Empty : _trace;
 
-    /// <summary>Returns what became of a member that failed or left; null if the queried node knows none.</summary>
+    /// <summary>
+    /// Returns an error that says when a matching member failed or left; null if no such member is known.
+    /// </summary>
     private async Task<ToolException?> FindGoneAsync(string text, CancellationToken cancellationToken)
     {
         try

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Prints what a write does to the settings of an application.</summary>
+/// <summary>Prints how a write with the CLI's <c>values</c> command changes an application's shared settings.</summary>
 internal static class SettingLines
 {
     public static void Write(JsonElement effect, Output output)
@@ -39,7 +39,7 @@ internal static class SettingLines
         return $"'{path.GetProperty("path")}': {change}{meaning}{origin}";
     }
 
-    /// <summary>Writes a text as JSON, so that its end and its spaces show.</summary>
+    /// <summary>Formats a string as JSON, so that leading and trailing spaces are visible.</summary>
     private static string Quote(JsonElement text) =>
         text.ValueKind == JsonValueKind.Null ? "nothing" : Output.ToLine(text.WriteTo);
 }

@@ -3,7 +3,10 @@ using System.Text;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The standard output and error of the process, with the states that <see cref="Console"/> hides.</summary>
+/// <summary>
+/// The CLI's standard output and error. It detects closed descriptors and broken pipes, which <see cref="Console"/>
+/// hides.
+/// </summary>
 internal static class StandardStreams
 {
     private const int OutputDescriptor = 1;
@@ -29,8 +32,10 @@ internal static class StandardStreams
             || (request.Found & (PollError | PollHangUp)) == 0;
     }
 
-    /// <summary>If the process starts with a descriptor closed, the runtime reuses the number for a file of its own,
-    /// which nothing must be written to. An inherited descriptor never has the flag that the runtime sets.</summary>
+    /// <summary>
+    /// Returns whether a descriptor came from the parent process. If it was closed at startup, the runtime reuses its
+    /// number for a file that must not be written to. Only the runtime's descriptors have the close-on-exec flag.
+    /// </summary>
     private static bool IsInherited(int descriptor) =>
         OperatingSystem.IsWindows() || (Control(descriptor, GetDescriptorFlags) & CloseOnExec) == 0;
 

@@ -1,6 +1,6 @@
 namespace NodeGroups.Tool;
 
-/// <summary>Ends the program with a line for people and an exit code.</summary>
+/// <summary>An expected failure that ends the CLI with an error message and an exit code.</summary>
 internal sealed class ToolException(int exitCode, string message) : Exception(message)
 {
     public int ExitCode => exitCode;
@@ -8,13 +8,15 @@ internal sealed class ToolException(int exitCode, string message) : Exception(me
     public static ToolException Usage(string message) => new(ToolExitCode.Usage, message);
 }
 
-/// <summary>The exit codes of the program.</summary>
+/// <summary>The exit codes of the CLI.</summary>
 internal static class ToolExitCode
 {
     public const int Ok = 0;
 
-    /// <summary><c>status</c> found a failed member, a call failed, a value is missing or refused, or a write is not
-    /// confirmed.</summary>
+    /// <summary>
+    /// <c>status</c> found a failed member, a call failed, a value is missing or rejected, or a write was not
+    /// acknowledged.
+    /// </summary>
     public const int Failed = 1;
 
     public const int Usage = 2;

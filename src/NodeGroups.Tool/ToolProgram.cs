@@ -2,7 +2,9 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Runs one command.</summary>
+/// <summary>
+/// The CLI's main routine. It parses the arguments, runs one command, and turns failures into exit codes.
+/// </summary>
 internal static class ToolProgram
 {
     /// <summary>Runs the command that the arguments name.</summary>
@@ -57,7 +59,7 @@ internal static class ToolProgram
 
             async Task<Session> ConnectAsync(CancellationToken cancelled)
             {
-                // Watching outlasts nodes, so a folder is read for each connection.
+                // The watch command outlives nodes, so the seeds folder is read again for each connection.
                 MemberClient client = await ListedNodes.ConnectAsync(
                     arguments.FindNodes(),
                     node => MemberClient.ConnectAsync(node, arguments.ClusterId, security, cancelled),

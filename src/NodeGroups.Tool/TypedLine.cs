@@ -3,7 +3,9 @@ using System.CommandLine.Parsing;
 
 namespace NodeGroups.Tool;
 
-/// <summary>A command line as the <see cref="CommandSyntax"/> divides it: a command, its values, and options anywhere.</summary>
+/// <summary>
+/// The CLI's command line, parsed by <see cref="CommandSyntax"/> into a command, positional values and options.
+/// </summary>
 internal sealed class TypedLine
 {
     private const string EndOfOptions = "--";
@@ -35,12 +37,13 @@ internal sealed class TypedLine
 
     public IReadOnlyList<string> Values { get; }
 
-    /// <summary>Gets the value of each option that is given. That of a flag is empty.</summary>
+    /// <summary>Gets the value of each option that was given. A flag has an empty value.</summary>
     public Dictionary<string, string> Options { get; } = [];
 
     public string FormatHelp() => CommandSyntax.FormatHelp(_result);
 
-    /// <exception cref="ToolException">The command is unknown, has too few or too many values, or an option of another.</exception>
+    /// <exception cref="ToolException">The command is unknown, has too few or too many values, or does not accept an
+    /// option.</exception>
     public void CheckCommand()
     {
         Command command = _result.CommandResult.Command;
@@ -82,8 +85,10 @@ internal sealed class TypedLine
 
     private static Option? FindOption(Command root, string word) => root.Options.FirstOrDefault(one => one.Name == word.Split('=')[0]);
 
-    /// <summary>Attaches each option's value to it. The library would give <c>--node=</c> the next word, and would take a misspelt
-    /// option for a value, which could then be written to the cluster.</summary>
+    /// <summary>
+    /// Joins each option with its value. System.CommandLine would give <c>--node=</c> the next word, and would take a
+    /// misspelt option for a value, which could then be written to the cluster.
+    /// </summary>
     private static List<string> AttachValues(Queue<string> args, Command root)
     {
         List<string> words = [];
@@ -126,7 +131,7 @@ internal sealed class TypedLine
         List<string> words = AttachValues(args, root);
         List<string> rest = [.. args];
 
-        // The library finds no command behind the end of the options.
+        // System.CommandLine does not look for a command after "--".
         while (rest.Count > 1 && root.Parse(words, s_literal).CommandResult.Command.Subcommands.Any(command => command.Name == rest[1]))
         {
             words.Add(rest[1]);

@@ -3,10 +3,10 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Tool;
 
-/// <summary>The commands that read and write shared values.</summary>
+/// <summary>The CLI commands that read and write shared values.</summary>
 internal static class ValueCommands
 {
-    /// <summary>How long a member waits for the confirmation of a write, before it answers.</summary>
+    /// <summary>How long a member waits for the acknowledgement of a write before it replies.</summary>
     private static readonly TimeSpan s_confirmation = TimeSpan.FromSeconds(2);
 
     public static Task<int> RunAsync(Session session, CancellationToken cancellationToken)
@@ -110,7 +110,7 @@ internal static class ValueCommands
             items.AddRange(page.GetProperty(map is null ? "maps" : "entries").EnumerateArray());
             after = page.GetProperty("next").GetString();
 
-            // Not the code of a missing value: a script would take it for one, and write its default.
+            // Not the exit code of a missing value, on which a script might write its default.
             gap ??= page.GetProperty("isComplete").GetBoolean() ? null : new ToolException(
                 ToolExitCode.Unreachable,
                 $"{page.GetProperty("member")} has an incomplete copy of the values, so some may be missing or "
@@ -128,7 +128,9 @@ internal static class ValueCommands
         }
     }
 
-    /// <summary>Sets a value, or removes it if it is null, and prints how safe that is.</summary>
+    /// <summary>
+    /// Sets a value, or removes it if it is null, and prints whether the change was copied and stored.
+    /// </summary>
     private static async Task<int> WriteAsync(
         Session session, string map, string key, byte[]? value, CancellationToken cancellationToken)
     {
@@ -215,7 +217,9 @@ internal static class ValueCommands
         }
     }
 
-    /// <summary>Prints what points to a mistyped map. Older nodes do not report it.</summary>
+    /// <summary>
+    /// Lists the other maps if the write created a map, whose name may be a typo. Older nodes do not report this.
+    /// </summary>
     private static void WriteHints(JsonElement reply, string map, Output output)
     {
         if (reply.TryGetProperty("otherMaps", out JsonElement others) && others.ValueKind == JsonValueKind.Array)

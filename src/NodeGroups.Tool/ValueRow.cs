@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace NodeGroups.Tool;
 
-/// <summary>A shared value, as another node sent it.</summary>
+/// <summary>Formats one shared value from a node's reply, for the CLI's table or JSON output.</summary>
 internal sealed class ValueRow(JsonElement entry)
 {
     /// <summary>The most characters of a value in a table.</summary>
@@ -22,7 +22,7 @@ internal sealed class ValueRow(JsonElement entry)
     /// <summary>Gets which member refuses the value as a shared setting, and why; null for none.</summary>
     public string? Refusal { get; } = entry.TryGetProperty("refusal", out JsonElement text) ? text.GetString() : null;
 
-    /// <summary>Returns the value as one line without control characters; null if it is no JSON.</summary>
+    /// <summary>Returns the value as one line without control characters; null if it is not valid JSON.</summary>
     public string? ToJson()
     {
         try
@@ -34,7 +34,7 @@ internal sealed class ValueRow(JsonElement entry)
             return null;
         }
 
-        // JSON has the low control characters only between tokens, and the high ones only within texts.
+        // In valid JSON, control characters below U+0020 occur only between tokens, and the others only in strings.
         StringBuilder line = new();
         foreach (char character in Encoding.UTF8.GetString(_value))
         {

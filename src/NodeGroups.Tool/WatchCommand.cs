@@ -3,10 +3,10 @@ using System.Text.Json;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Prints the latest changes of the members, and new ones as they happen.</summary>
-/// <param name="connect">Connects to the node to query. Later it can be another one, as behind a service's
+/// <summary>The CLI command <c>watch</c>, which polls a node and prints recent and new membership changes.</summary>
+/// <param name="connect">Connects to a node. A reconnection can reach another node, for example behind a service
 /// name.</param>
-/// <param name="explain">Explains a failure; null if it is none to be expected.</param>
+/// <param name="explain">Explains a failure, or returns null if the failure is unexpected.</param>
 /// <param name="output">Takes the changes.</param>
 /// <param name="errors">Takes lines about lost connections and restarts.</param>
 /// <param name="hasReader">Returns whether the output is still read.</param>
@@ -69,7 +69,7 @@ internal sealed class WatchCommand(
         return ToolExitCode.Ok;
     }
 
-    /// <summary>Prints the changes that are new. Each reporter counts its own.</summary>
+    /// <summary>Prints the changes that are new. Each node numbers its changes separately.</summary>
     private void Show(JsonElement report)
     {
         DateTime now = DateTime.Now;
