@@ -95,8 +95,10 @@ internal sealed record ClusterArguments
     /// <summary>Gets whether the nodes are too many to connect each with every other.</summary>
     public bool IsLarge => Nodes + Join > 100;
 
-    /// <summary>Gets whether the nodes of this process are too many to answer within the default times. With a
-    /// key, the handshakes of 300 nodes alone keep two cores busy for longer than a connection may take.</summary>
+    /// <summary>
+    /// Gets whether this process has so many nodes that they need longer timeouts. With a cluster key, the handshakes
+    /// of 300 nodes alone keep two cores busy for longer than the default connection timeout.
+    /// </summary>
     public bool HasSlowerTimes => Mode == ClusterMode.InProcess && Nodes + Join > (Secure ? 100 : 300);
 
     public int RestSeconds => Rest ?? (IsLarge ? 30 : 0);
@@ -111,7 +113,7 @@ internal sealed record ClusterArguments
 
     public bool Json { get; private init; }
 
-    /// <summary>Gets what is reported as the fan-out: where none is given, of those that choose it the name.</summary>
+    /// <summary>Gets the fan-out to report. A strategy that chooses its own fan-out reports its name instead.</summary>
     public string FanoutText => StrategyName switch
     {
         Strategies.Broadcast => "all",

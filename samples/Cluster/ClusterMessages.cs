@@ -4,7 +4,9 @@ using NodeGroups;
 
 namespace Cluster;
 
-/// <summary>A rumor of the run: its number, and text that fills it to its size.</summary>
+/// <summary>
+/// The message that the sample publishes: a number, and text that pads the message to the requested size.
+/// </summary>
 internal sealed record RunRumor(
     [property: JsonPropertyName("n")] int Number, [property: JsonPropertyName("t")] string Text)
 {

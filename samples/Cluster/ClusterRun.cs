@@ -5,7 +5,7 @@ using NodeGroups;
 
 namespace Cluster;
 
-/// <summary>A whole run: phase after phase, and in any case the stop.</summary>
+/// <summary>Runs the phases of the sample in order, and always shuts the nodes down at the end.</summary>
 internal sealed class ClusterRun(ClusterArguments arguments, IRunLog log)
 {
     private readonly RunContext _context = new(arguments, log);
@@ -22,7 +22,9 @@ internal sealed class ClusterRun(ClusterArguments arguments, IRunLog log)
 
     public IReadOnlyList<string> Problems => _context.Problems;
 
-    /// <summary>Runs it; what was measured before an error or an interruption is in the report.</summary>
+    /// <summary>
+    /// Runs all phases. After an error or an interruption, the report has what was measured until then.
+    /// </summary>
     public async Task<ClusterReport> RunAsync(CancellationToken cancellationToken)
     {
         using LossWatch losses = _context.Losses;
@@ -70,7 +72,7 @@ internal sealed class ClusterRun(ClusterArguments arguments, IRunLog log)
         _report = _report with { Kill = await KillPhase.RunAsync(_context, cancellationToken) };
     }
 
-    /// <summary>Takes over the figures of a step, also of one that fails.</summary>
+    /// <summary>Adds the results of a step to the report, even if the step fails.</summary>
     private async Task KeepAsync(Task step, Func<ClusterReport> keep)
     {
         try

@@ -16,7 +16,7 @@ internal sealed class RunContext(ClusterArguments arguments, IRunLog log)
     /// <summary>Gets an id that no other run has.</summary>
     public string ClusterId { get; } = $"sample-{Environment.ProcessId}-{Stopwatch.GetTimestamp()}";
 
-    /// <summary>Gets the choices of the run, all from its seed.</summary>
+    /// <summary>Gets the generator of the run's random choices, which derive from its seed.</summary>
     public DeterministicRandom Random { get; } = new DeterministicRandom(arguments.Seed).Split("run");
 
     /// <summary>Gets the key of all nodes, which children get from their parent; null for plain text.</summary>
@@ -41,12 +41,16 @@ internal sealed class RunContext(ClusterArguments arguments, IRunLog log)
     /// <summary>Gets the problems; none after a successful run.</summary>
     public List<string> Problems { get; } = [];
 
-    /// <summary>Chooses a node that will contact all others. Among many, it is always the same, so that the run needs
-    /// one connection more for each node, and not one for each pair.</summary>
+    /// <summary>
+    /// Chooses a node that will contact all others. A large cluster always uses the same node, so that it needs one
+    /// extra connection for each node instead of one for each pair.
+    /// </summary>
     public NodeHandle ChooseSenderToAll() => Arguments.IsLarge ? Nodes[^1] : Nodes[Random.NextInt32(Nodes.Count)];
 
-    /// <summary>Gives hundreds of nodes on a few processors the time for the repair rounds that follow some rumors, so
-    /// that these do not count for the next step.</summary>
+    /// <summary>
+    /// In a large cluster, waits for the repair rounds that follow rumors, so that they do not affect the next
+    /// measurement.
+    /// </summary>
     public Task CalmDownAsync(int rumors, CancellationToken cancellationToken) => Arguments.IsLarge
         ? Task.Delay(TimeSpan.FromMilliseconds(2 * rumors * Nodes.Count), cancellationToken)
         : Task.CompletedTask;

@@ -1,6 +1,6 @@
 namespace Cluster;
 
-/// <summary>Percentiles by nearest rank, and spans of the monotonic clock that a machine's processes share.</summary>
+/// <summary>Computes percentiles by nearest rank, and durations between timestamps of the monotonic clock.</summary>
 internal static class Statistics
 {
     public static double? Percentile(IReadOnlyCollection<double> values, double share)

@@ -2,8 +2,9 @@ using NodeGroups;
 
 namespace Cluster;
 
-/// <summary>Strategies by the texts of the command line, such as <c>push(fanout=3)</c>. A child process gets the same
-/// texts.</summary>
+/// <summary>
+/// Parses the strategies of the command line, such as <c>push(fanout=3)</c>. Child processes use the same texts.
+/// </summary>
 internal static class Strategies
 {
     public const string Auto = "auto";
@@ -23,7 +24,10 @@ internal static class Strategies
         return parameter?[FanoutParameter.Length..];
     }
 
-    /// <summary>A fan-out that is given is the strategy's own: trees and auto pass over the group's.</summary>
+    /// <summary>
+    /// Creates the group's options. A given fan-out is also set on the strategy, because trees and <c>Auto</c> ignore
+    /// the group's fan-out.
+    /// </summary>
     public static GroupOptions CreateOptions(string strategy, string? fanout)
     {
         GossipStrategy parsed = GossipStrategies.Parse(strategy);

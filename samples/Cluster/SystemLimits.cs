@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cluster;
 
-/// <summary>Checks before the start whether this system allows so many nodes in one process.</summary>
+/// <summary>Checks before the launch that this process has enough file descriptors and memory for all nodes.</summary>
 internal static class SystemLimits
 {
     private const string LimitsFile = "/proc/self/limits";

@@ -12,15 +12,15 @@ internal static class TunedRestart
 
     private static readonly Dictionary<string, string> s_settings = new()
     {
-        // Each collection stops all nodes, so let 256 MiB pass between two. The value is hexadecimal.
+        // Each garbage collection pauses all nodes, so allocate 256 MiB between two. The value is hexadecimal.
         ["DOTNET_GCgen0size"] = "10000000",
 
-        // And let several cores collect, but not so many that their 256 MiB each add up to the machine's memory.
+        // Collect on several cores, but limit the heaps, because each needs its own 256 MiB.
         ["DOTNET_gcServer"] = "1",
         ["DOTNET_GCHeapCount"] = "4",
         ["DOTNET_GCDynamicAdaptationMode"] = "0",
 
-        // Optimize hot code at once. The launch alone would keep the processors busy for longer than a node may join.
+        // Optimize hot code at once. Otherwise, the launch could take so long that joins time out.
         ["DOTNET_TC_CallCountingDelayMs"] = "0",
 
         // Idle threads sleep at once. They would spin after each of a thousand probes a second.
@@ -49,7 +49,7 @@ internal static class TunedRestart
             PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, context =>
         {
-            // Windows, too, tells both processes.
+            // Windows notifies both processes, so there is nothing to forward.
             context.Cancel = OperatingSystem.IsWindows() || SendSignal(run.Id, TerminateSignal) == 0;
         });
         await run.WaitForExitAsync();

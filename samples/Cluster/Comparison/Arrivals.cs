@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Cluster.Comparison;
 
-/// <summary>Records at how many members one message has arrived, and when at the last of them.</summary>
+/// <summary>Records how many members one message has reached, and when it reached the last of them.</summary>
 internal sealed class Arrivals(int members)
 {
     private readonly Lock _lock = new();

@@ -5,9 +5,13 @@ using NodeGroups;
 
 namespace Cluster.Comparison;
 
-/// <summary>Nodes with default settings and a limited upload. The first sends messages to all, in either of two
-/// ways.</summary>
-/// <remarks>Both ways are timed until the message is at its last member, so neither pays for replies or receipts.</remarks>
+/// <summary>
+/// The cluster for comparing direct calls with gossip. Its nodes have default settings and a limited upload, and the
+/// first node sends all messages.
+/// </summary>
+/// <remarks>
+/// A message is timed until it reaches its last member, so replies and acknowledgements do not count.
+/// </remarks>
 internal sealed class ComparedCluster(int megabits) : IAsyncDisposable
 {
     /// <summary>How long a message has to reach a member, in either way.</summary>
@@ -28,7 +32,7 @@ internal sealed class ComparedCluster(int megabits) : IAsyncDisposable
     {
         for (int member = 0; member < count; member++)
         {
-            // A cluster key in the environment would change the figures.
+            // A cluster key in the environment would change the results.
             NodeOptions options = new()
             {
                 Name = $"node-{member}",
@@ -56,7 +60,7 @@ internal sealed class ComparedCluster(int megabits) : IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a message as a call of every member.</summary>
+    /// <summary>Sends a message by calling every member.</summary>
     public async Task<Outcome> SendToEveryMemberAsync(int bytes, CancellationToken cancellationToken)
     {
         (byte[] message, Arrivals arrivals) = CreateMessage(bytes);

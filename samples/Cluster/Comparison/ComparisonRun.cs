@@ -1,7 +1,6 @@
 namespace Cluster.Comparison;
 
-/// <summary>Answers why a node does not just send to all: it compares that with the default gossip, in three
-/// situations.</summary>
+/// <summary>The sample's default run, which compares gossip with sending to every member in three situations.</summary>
 internal static class ComparisonRun
 {
     private const int Members = 20;
@@ -18,11 +17,15 @@ internal static class ComparisonRun
     /// <summary>Fewer messages cross broken links, because each takes about a second.</summary>
     private const int MessagesPastBrokenLinks = 3;
 
-    /// <summary>The pause before a message, in which the replies and receipts of the last one end.</summary>
+    /// <summary>
+    /// The pause before a message, which lets the previous one's replies and acknowledgements finish.
+    /// </summary>
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>A call across a broken link lasts until its timeout, so it goes on beside the next messages after this
-    /// time. By then its copies have long left.</summary>
+    /// <summary>
+    /// How long to wait for a call before sending the next message. A call across a broken link lasts until its
+    /// timeout, but has sent all its copies long before this time.
+    /// </summary>
     private static readonly TimeSpan s_turnLimit = TimeSpan.FromSeconds(1);
 
     /// <returns>The program's exit code.</returns>
@@ -69,7 +72,7 @@ internal static class ComparisonRun
             await CompareAsync($"{SmallBytes} bytes, {BrokenLinks} broken links", SmallBytes, MessagesPastBrokenLinks);
         return [small, large, broken];
 
-        // The two ways take turns, so that a busy moment of the machine slows both.
+        // The two ways alternate, so that a busy moment of the machine slows both.
         async Task<ComparisonRow> CompareAsync(string situation, int bytes, int messages)
         {
             List<Task<Outcome>> direct = [];

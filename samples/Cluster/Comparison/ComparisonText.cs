@@ -2,7 +2,7 @@ using static System.FormattableString;
 
 namespace Cluster.Comparison;
 
-/// <summary>The table of the comparison, and the sentences that follow from its figures. All fit into 80 columns.</summary>
+/// <summary>Formats the table of the comparison and its conclusions, within 80 columns.</summary>
 internal static class ComparisonText
 {
     /// <summary>Times that differ by a smaller factor count as equal, because two runs differ as much.</summary>
@@ -35,7 +35,7 @@ internal static class ComparisonText
             return Invariant($"{situation}: sending to every member wins. It is {1 / factor:F1} times as fast.");
         }
 
-        // With as many copies, a lead of gossip shows only that the replies to the calls take processor time.
+        // If gossip sent as many copies, it was faster only because the replies to the calls take CPU time.
         if (gossip.Copies >= direct.Copies)
         {
             return $"{situation}: sending to every member is best, so gossip does that, too.";

@@ -1,7 +1,7 @@
 namespace Cluster.Comparison;
 
-/// <summary>What a message has achieved and cost.</summary>
-/// <param name="Milliseconds">The time until it was at the last member that got it.</param>
+/// <summary>The speed, reach and cost of sending one message to all members.</summary>
+/// <param name="Milliseconds">The time until the last delivery.</param>
 /// <param name="Reached">The members that got it, including the sender.</param>
 /// <param name="Copies">The copies that the busiest node sent.</param>
 internal sealed record Outcome(double Milliseconds, int Reached, int Copies)

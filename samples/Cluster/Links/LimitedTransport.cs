@@ -5,14 +5,18 @@ using NodeGroups.Protocol;
 
 namespace Cluster.Links;
 
-/// <summary>The TCP transport behind a limited upload. It holds each frame until such a link would have sent it, which
-/// needs no privileges.</summary>
+/// <summary>
+/// A TCP transport with limited upload bandwidth. It delays each frame until a link of that speed would have sent it,
+/// which needs no administrator rights.
+/// </summary>
 /// <remarks>The queue has no limit, so it suits only a publisher that waits for its messages to arrive. The
 /// benchmarks compile this file, too.</remarks>
 internal sealed class LimitedTransport : ITransport
 {
-    /// <summary>A thread waits for whole milliseconds. A frame that is due sooner than half of one leaves at once, and
-    /// still delays those behind it.</summary>
+    /// <summary>
+    /// A thread can wait only for whole milliseconds. So a frame that is due within half a millisecond is sent at once,
+    /// but still delays the frames behind it.
+    /// </summary>
     private static readonly TimeSpan s_tolerance = TimeSpan.FromMilliseconds(0.5);
 
     private readonly Lock _lock = new();

@@ -1,6 +1,6 @@
 namespace Cluster.Nodes;
 
-/// <summary>One group call.</summary>
-/// <param name="Milliseconds">Until all outcomes were there.</param>
+/// <summary>The result of one call to all members.</summary>
+/// <param name="Milliseconds">The time until the call completed.</param>
 /// <param name="Replies">How many members replied with a value.</param>
 internal sealed record CallOutcome(double Milliseconds, int Replies);

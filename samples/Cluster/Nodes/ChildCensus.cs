@@ -3,8 +3,10 @@ using NodeGroups;
 
 namespace Cluster.Nodes;
 
-/// <summary>Starts child processes as the library does and remembers them: after a cancelled launch, the library
-/// returns no children. Thread-safe.</summary>
+/// <summary>
+/// Starts child processes with the library's launcher and tracks them, because the library returns no children after a
+/// cancelled launch. Thread-safe.
+/// </summary>
 internal sealed class ChildCensus : INodeLauncher
 {
     private readonly Lock _lock = new();
@@ -35,7 +37,7 @@ internal sealed class ChildCensus : INodeLauncher
         }
     }
 
-    /// <summary>Gets when the launch was cancelled, by the user or as a child exited; null if it was not.</summary>
+    /// <summary>Gets when the launch was cancelled, or the first child exited; null if neither has happened.</summary>
     public long? GivenUp
     {
         get

@@ -65,7 +65,7 @@ internal sealed class ClusterNode
     public PlannedStrategy PlanRoute(int payload) =>
         _gossip.PlanGossip(payload, isStream: _gossip.View.Members.Count <= 100).Strategy;
 
-    /// <summary>Publishes consecutive rumors in a row, and returns the stamp of the start.</summary>
+    /// <summary>Publishes consecutive rumors, and returns the timestamp taken just before the first.</summary>
     public async Task<long> PublishAsync(
         SpreadGroup group, int rumor, int count, int payload, CancellationToken cancellationToken)
     {
@@ -121,7 +121,7 @@ internal sealed class ClusterNode
         _ => (_gossip, _gossipLog),
     };
 
-    // The stream ends with the node.
+    // The loop ends when the node shuts down.
     private async Task CountDeathsAsync()
     {
         await foreach (GroupViewChange change in _node.All.WatchAsync())
@@ -135,7 +135,7 @@ internal sealed class ClusterNode
         ISubscription<RunRumor> subscription = group.Subscribe(ClusterMessages.Rumors);
         _ = ReadAsync();
 
-        // The stream ends with the node.
+        // The loop ends when the node shuts down.
         async Task ReadAsync()
         {
             await foreach (Rumor<RunRumor> rumor in subscription)

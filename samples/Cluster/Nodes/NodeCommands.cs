@@ -69,7 +69,9 @@ internal static class NodeCommands
     }
 }
 
-/// <summary>Without prepared names: a child that is asked for a number would have to encode them all first.</summary>
+/// <summary>
+/// Generates only metadata, so that a child need not encode all property names before its first reply.
+/// </summary>
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(int))]
 [JsonSerializable(typeof(long))]

@@ -1,7 +1,7 @@
 namespace Cluster.Nodes;
 
 /// <summary>The counters of a node that the report needs.</summary>
-/// <remarks>A class: JSON code for a structure would have to be compiled for it alone, in every child.</remarks>
+/// <remarks>This is a class, because every child would have to compile separate JSON code for a struct.</remarks>
 /// <param name="Connections">The connections that are open now.</param>
 /// <param name="Dialled">The connections that it has opened.</param>
 /// <param name="Deaths">The members that it has declared dead.</param>
@@ -21,7 +21,7 @@ internal sealed record NodeCounts(
     public static readonly NodeCounts None =
         new(0, 0, 0, 0, DeliveryFaults.None, DeliveryFaults.None, DeliveryFaults.None, 0, 0, 0, 0);
 
-    /// <summary>Gets the payloads that came over the wire: others' rumors, and further copies.</summary>
+    /// <summary>Gets the payloads received from the network, including redundant copies.</summary>
     public long PayloadsReceived => Delivered - Published + Redundant;
 
     public static NodeCounts operator +(NodeCounts left, NodeCounts right) => new(

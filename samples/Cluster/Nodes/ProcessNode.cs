@@ -5,7 +5,7 @@ namespace Cluster.Nodes;
 /// <summary>A node in a child process, driven by calls from the parent's own node.</summary>
 internal sealed class ProcessNode(int index, INode parent, NodeProcess process) : NodeHandle(index)
 {
-    /// <summary>Above every time-out of a phase, whose token ends the call before.</summary>
+    /// <summary>A long call timeout, so that the phase's own timeout normally cancels a call first.</summary>
     private static readonly CallOptions Patient = CallOptions.Default with { Timeout = TimeSpan.FromMinutes(10) };
 
     public override NodeId Id => process.Id;

@@ -3,8 +3,10 @@ using NodeGroups;
 
 namespace Cluster.Nodes;
 
-/// <summary>When one node's handler saw each rumor of a group, on the monotonic clock that all processes of a machine
-/// share. One handler writes, and any thread may read.</summary>
+/// <summary>
+/// Records when one node received each rumor of a group, on the monotonic clock that all processes of a machine share.
+/// One handler writes, and any thread may read.
+/// </summary>
 internal sealed class RumorLog
 {
     private readonly ConcurrentDictionary<int, TaskCompletionSource<long>> _rumors = new();
@@ -31,7 +33,7 @@ internal sealed class RumorLog
         }
     }
 
-    /// <summary>Completes with the stamp of the rumor's delivery.</summary>
+    /// <summary>Waits for a rumor, and returns the timestamp of its delivery.</summary>
     public Task<long> WaitAsync(int rumor, CancellationToken cancellationToken) =>
         Of(rumor).Task.WaitAsync(cancellationToken);
 

@@ -13,7 +13,7 @@ internal sealed class CallPhase(RunContext context)
     private readonly List<double> _times = [];
     private int _replies;
 
-    /// <summary>Gets the figures of the calls made so far.</summary>
+    /// <summary>Gets the statistics of the calls made so far.</summary>
     public CallsReport Report => new(
         Statistics.Percentile(_times, 0.5),
         Statistics.Percentile(_times, 0.99),

@@ -3,7 +3,7 @@ using Cluster.Reports;
 
 namespace Cluster.Phases;
 
-/// <summary>Waits until all see all, in <c>all</c> and in both groups; counted from the end of the launch.</summary>
+/// <summary>Measures the time from the end of the launch until every node sees all others in its groups.</summary>
 internal static class ConvergePhase
 {
     public static async Task<ConvergeReport> RunAsync(RunContext context, CancellationToken cancellationToken)

@@ -7,8 +7,8 @@ using NodeGroups.Protocol;
 namespace Cluster.Phases;
 
 /// <summary>
-/// Starts the nodes in parallel: in this process with the first as seed node of the others, or as children of a node
-/// that coordinates and takes no part.
+/// Starts the nodes in parallel. In one process, the first node is the seed node of the others. Child processes are
+/// started by a coordinator node, which is not measured.
 /// </summary>
 internal static class LaunchPhase
 {
@@ -59,7 +59,7 @@ internal static class LaunchPhase
 
         if (seed is { } address)
         {
-            // By name, as in most deployments.
+            // Use a host name, as most deployments do.
             options.Seeds.Add(new NodeAddress("localhost", address.Port));
         }
 
@@ -108,11 +108,13 @@ internal static class LaunchPhase
         }
     }
 
-    /// <summary>Gets how long one node may take, all being started at once: far more than a slow machine needs. The
-    /// step has a little longer, so that a node that never comes up is named.</summary>
+    /// <summary>
+    /// Returns a generous startup timeout for one node when all start at once. The phase's timeout is a little longer,
+    /// so that the error names the node that failed to start.
+    /// </summary>
     private static TimeSpan LimitOf(int nodes) => TimeSpan.FromSeconds(20 + (2 * nodes));
 
-    /// <summary>Complete when every child is up, verified, and in the view of every other.</summary>
+    /// <summary>Starts the child processes, and completes when all are running, verified and see each other.</summary>
     private static async Task<IReadOnlyList<double>> SpawnAsync(RunContext context, CancellationToken cancellationToken)
     {
         int count = context.Arguments.Nodes;

@@ -1,6 +1,6 @@
 namespace Cluster.Phases;
 
-/// <summary>Bounds a step.</summary>
+/// <summary>Runs a phase of the sample with a timeout.</summary>
 internal static class PhaseTimeout
 {
     public static async Task RunAsync(

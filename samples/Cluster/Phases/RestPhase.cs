@@ -4,7 +4,9 @@ using Cluster.Reports;
 
 namespace Cluster.Phases;
 
-/// <summary>Measures what the nodes cost while they only watch over each other.</summary>
+/// <summary>
+/// Measures the connections, traffic, memory and CPU time of idle nodes, which only probe each other.
+/// </summary>
 internal static class RestPhase
 {
     /// <summary>The time in which the nodes find their neighbours, and then close the other connections.</summary>

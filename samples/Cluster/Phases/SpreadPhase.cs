@@ -3,16 +3,17 @@ using NodeGroups;
 
 namespace Cluster.Phases;
 
-/// <summary>Publishes rumors from random nodes, one at a time, and waits until every node has each. A burst from one
-/// node follows, because only rumors in a row can overtake each other.</summary>
+/// <summary>
+/// Publishes rumors from random nodes, one at a time, and measures how they spread. One node then publishes a burst,
+/// because only consecutive rumors can arrive out of order.
+/// </summary>
 /// <remarks>
-/// Gossip and broadcast take turns: one after the other, the first would run while the runtime still compiles, the
-/// second with what the first has warmed up, and each with what else the machine does in its minute. The tree
-/// follows by itself, because the repair rounds after each of its rumors would slow the other two down.
+/// Gossip and broadcast alternate, so that JIT compilation and other load on the machine affect both equally. The tree
+/// is measured separately, because the repair rounds after its rumors would slow the other two down.
 /// </remarks>
 internal sealed class SpreadPhase(RunContext context)
 {
-    /// <summary>Rumors of each group before the measured ones. The very first is told apart.</summary>
+    /// <summary>The number of warm-up rumors in each group. The time of the first is reported separately.</summary>
     public const int WarmUpRumors = 3;
 
     private const int NamedLimit = 20;
@@ -34,7 +35,7 @@ internal sealed class SpreadPhase(RunContext context)
     /// <summary>Gets the route that <c>Auto</c> plans for these rumors.</summary>
     public PlannedStrategy? AutoRoute { get; private set; }
 
-    /// <summary>Gets the time for a rumor. The first one may wait for new connections, one after the other.</summary>
+    /// <summary>Gets the timeout for one rumor. The first rumor may wait for several connections to open.</summary>
     private TimeSpan RumorLimit => TimeSpan.FromSeconds(context.Arguments.HasSlowerTimes ? 60 : 20);
 
     private TimeSpan StepLimit => RumorLimit * 2;
@@ -84,7 +85,9 @@ internal sealed class SpreadPhase(RunContext context)
         }
     }
 
-    /// <summary>The nodes join only now, so that the launch and the rest have the same groups at every size.</summary>
+    /// <summary>
+    /// Joins the tree group only now, so that the launch and idle phases have the same groups at every size.
+    /// </summary>
     private Task JoinTreeAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(context.Nodes.Select(node => node.JoinTreeAsync(context.Nodes.Count, cancellationToken)));
 
@@ -96,7 +99,7 @@ internal sealed class SpreadPhase(RunContext context)
         Task<long>[] deliveries =
             [.. context.Nodes.Select(node => node.WaitForRumorAsync(group, rumor, waiting.Token))];
 
-        // The counts show that every node already waits, so the rumor meets no other traffic.
+        // Reading the counters also ensures that every node is waiting, so the rumor meets no other traffic.
         NodeCounts[] before = await context.CountAsync(cancellationToken);
         NodeHandle origin = group == SpreadGroup.Broadcast
             ? context.ChooseSenderToAll()
@@ -158,7 +161,7 @@ internal sealed class SpreadPhase(RunContext context)
         await complete.WaitAsync(RumorLimit - LateLimit, cancellationToken);
     }
 
-    /// <summary>Counts what the rumor cost, once what was sent has also been received.</summary>
+    /// <summary>Returns each node's cost for a rumor, once all copies have arrived or a second has passed.</summary>
     private async Task<NodeCounts[]> SettleAsync(NodeCounts[] before, CancellationToken cancellationToken)
     {
         long start = System.Diagnostics.Stopwatch.GetTimestamp();

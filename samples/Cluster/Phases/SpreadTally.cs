@@ -29,7 +29,7 @@ internal sealed class SpreadTally(RunContext context, SpreadGroup group)
     /// <summary>Gets a value indicating whether too many rumors were missed to continue.</summary>
     public bool IsHopeless => _misses > MissesTolerated;
 
-    /// <summary>Gets the figures so far; null before the first measured rumor.</summary>
+    /// <summary>Gets the statistics so far; null before the first measured rumor.</summary>
     public SpreadReport? Report { get; private set; }
 
     /// <summary>Adds the time of the very first rumor.</summary>
@@ -54,7 +54,7 @@ internal sealed class SpreadTally(RunContext context, SpreadGroup group)
         NoteFaults(_total);
     }
 
-    /// <summary>Ends with what the nodes counted from the first rumor to the last, and tells what is wrong.</summary>
+    /// <summary>Completes the report with the counters of the whole measurement, and records any problems.</summary>
     public void End(NodeCounts all)
     {
         NoteFaults(all);

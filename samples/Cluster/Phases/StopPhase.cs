@@ -5,12 +5,14 @@ using NodeGroups;
 
 namespace Cluster.Phases;
 
-/// <summary>Lets all nodes leave and end at once; what has to be forced counts as an orphan, and what ends with another
-/// exit code than 0 as a problem.</summary>
+/// <summary>
+/// Shuts all nodes down at once. A node that must be forced to stop is reported as an orphan, and an exit code other
+/// than 0 as a problem.
+/// </summary>
 internal static class StopPhase
 {
     /// <param name="context">The run.</param>
-    /// <param name="told">The name of the node whose end has been told already; null when there is none.</param>
+    /// <param name="told">The name of a node whose exit has already been reported; null for none.</param>
     public static async Task<StopReport> RunAsync(RunContext context, string? told)
     {
         if (context.Nodes.Count == 0 && context.Children.GivenUp is { } givenUp)
@@ -62,15 +64,17 @@ internal static class StopPhase
         }
     }
 
-    /// <summary>Returns how long a stop may take before it is forced. All children stop at once and share the cores, so
-    /// each gets at least a second of one.</summary>
+    /// <summary>
+    /// Returns how long a shutdown may take before it is forced. All children share the cores, so the time allows at
+    /// least one second of CPU for each.
+    /// </summary>
     private static TimeSpan GraceFor(RunContext context)
     {
         int children = context.Nodes.Count(node => node.ProcessId is not null);
         return TimeSpan.FromSeconds(Math.Max(10, children / Environment.ProcessorCount));
     }
 
-    /// <summary>The library has ended the children of a launch that was given up; this tells of them.</summary>
+    /// <summary>Reports on the children of a cancelled launch, which the library has already stopped.</summary>
     private static async Task<StopReport> EndLaunchAsync(RunContext context, long givenUp)
     {
         int started = context.Children.Started;

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Cluster.Reports;
 
-/// <summary>Formats the figures in the tables. A dash stands for one that was not measured.</summary>
+/// <summary>Formats the numbers in the tables. A dash means that a value was not measured.</summary>
 internal static class Cells
 {
     public static string Ms(double? milliseconds) => milliseconds switch

@@ -5,9 +5,13 @@ using NodeGroups;
 
 namespace Cluster.Reports;
 
-/// <summary>The result of a run, as printed with <c>--json</c>. Parts not reached are null; of the part that an error
-/// ended there are the figures measured until then.</summary>
-/// <remarks><c>launch.totalMs</c> ends when all children are verified, <c>converge.viewMs</c> is the rest.</remarks>
+/// <summary>
+/// The result of a run, as printed with <c>--json</c>. Phases that were not reached are null. A phase that failed can
+/// have partial results.
+/// </summary>
+/// <remarks>
+/// <c>launch.totalMs</c> ends when all children are verified, and <c>converge.viewMs</c> starts there.
+/// </remarks>
 internal sealed record ClusterReport
 {
     public required int Nodes { get; init; }
@@ -32,7 +36,7 @@ internal sealed record ClusterReport
 
     public SpreadReport? Broadcast { get; init; }
 
-    /// <summary>Gets the figures of a tree; left out above 100 nodes.</summary>
+    /// <summary>Gets the statistics of the tree; left out above 100 nodes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SpreadReport? Tree { get; init; }
 
@@ -55,22 +59,22 @@ internal sealed record ClusterReport
     public ErrorReport? Error { get; init; }
 }
 
-/// <summary>The start of all nodes.</summary>
-/// <param name="TotalMs">Until all were up.</param>
-/// <param name="PerNodeMsP50">The median of a single one.</param>
-/// <param name="Key">The id of the key that all of them need, or <c>plain</c>.</param>
+/// <summary>The result of launching the nodes.</summary>
+/// <param name="TotalMs">The time until all nodes were running.</param>
+/// <param name="PerNodeMsP50">The median startup time of one node.</param>
+/// <param name="Key">The ID of the cluster key, or <c>plain</c>.</param>
 internal sealed record LaunchReport(double TotalMs, double? PerNodeMsP50, string Key);
 
 internal sealed record ConvergeReport(double ViewMs);
 
-/// <summary>What the nodes cost while they only watch over each other.</summary>
+/// <summary>The resources that idle nodes use.</summary>
 /// <param name="Connections">The mean number of open connections of a node.</param>
-/// <param name="MostConnections">The same of the node with the most.</param>
+/// <param name="MostConnections">The most connections that any node has open.</param>
 /// <param name="ConnectionsOpened">The connections that all nodes opened meanwhile.</param>
-/// <param name="BytesPerSecond">The mean of what a node sent.</param>
+/// <param name="BytesPerSecond">The mean sending rate of a node.</param>
 /// <param name="HeapKiB">This process's managed memory for each node; null for child processes.</param>
 /// <param name="ResidentMiB">The memory of this whole process; null for child processes.</param>
-/// <param name="CorePercent">Its share of one processor; null for child processes.</param>
+/// <param name="CorePercent">The process's share of one core; null for child processes.</param>
 internal sealed record RestReport(
     double Connections,
     long MostConnections,
@@ -84,9 +88,9 @@ internal sealed record CallsReport(double? GroupCallMsP50, double? GroupCallMsP9
 
 internal sealed record JoinReport(int Joined, double KnownToAllMs);
 
-/// <summary>The kill of some nodes.</summary>
+/// <summary>The result of killing some nodes.</summary>
 /// <param name="Killed">Their number.</param>
-/// <param name="DetectedByAllMs">Until all others knew of it.</param>
+/// <param name="DetectedByAllMs">The time until all other nodes had detected the failures.</param>
 /// <param name="FalseDeaths">How often, in the whole run, a node declared a running one dead.</param>
 internal sealed record KillReport(int Killed, double DetectedByAllMs, long FalseDeaths);
 
@@ -100,15 +104,16 @@ internal sealed record ErrorReport(
     string Step, string Message, string? Node = null, int? Pid = null, int? ExitCode = null);
 
 /// <summary>The result of stopping the nodes.</summary>
-/// <param name="TotalMs">How long it took; after a launch that was given up, from then on.</param>
-/// <param name="Orphans">Those that had to be ended by force, or that still run.</param>
-/// <param name="Nodes">How many ended or should have; those killed before are not among them.</param>
+/// <param name="TotalMs">The duration of the shutdown. After a cancelled launch, it counts from the
+/// cancellation.</param>
+/// <param name="Orphans">The number of nodes that were forced to stop, or are still running.</param>
+/// <param name="Nodes">The number of nodes to stop, without those killed earlier.</param>
 internal sealed record StopReport(double TotalMs, int Orphans, int Nodes);
 
 [JsonSerializable(typeof(ClusterReport))]
 internal sealed partial class ReportJson : JsonSerializerContext
 {
-    /// <summary>Gets the form printed: camel case, and a plus sign left as it is.</summary>
+    /// <summary>Gets the context for printing, which uses camel case and does not escape plus signs.</summary>
     public static ReportJson Printed { get; } = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,

@@ -3,7 +3,7 @@ using Spectre.Console;
 
 namespace Cluster.Reports;
 
-/// <summary>One line that is rewritten while a step works and becomes its result, for a terminal.</summary>
+/// <summary>Shows progress in a terminal, on one line that is redrawn until the step's result replaces it.</summary>
 internal sealed class ConsoleRunLog : IRunLog, IDisposable
 {
     private static readonly TimeSpan RedrawInterval = TimeSpan.FromMilliseconds(80);

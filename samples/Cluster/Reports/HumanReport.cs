@@ -3,7 +3,7 @@ using static Cluster.Reports.Cells;
 
 namespace Cluster.Reports;
 
-/// <summary>The report for people: what each step cost, gossip beside broadcast, and two sentences.</summary>
+/// <summary>Prints the readable report: the time of each step, a comparison of the strategies, and a summary.</summary>
 /// <remarks>It is the first thing that a new user sees, so it uses no term that it does not explain.</remarks>
 internal static class HumanReport
 {

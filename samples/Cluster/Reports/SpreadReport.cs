@@ -9,7 +9,7 @@ internal sealed record SpreadReport
     /// <summary>Gets the number of requested rumors.</summary>
     public required int Requested { get; init; }
 
-    /// <summary>Gets rumors times nodes.</summary>
+    /// <summary>Gets the expected number of deliveries: rumors times nodes.</summary>
     public required long Expected { get; init; }
 
     public required long Delivered { get; init; }
@@ -33,14 +33,18 @@ internal sealed record SpreadReport
     /// <summary>Gets the most payloads one node sent for one rumor.</summary>
     public required long MaxSendsPerNode { get; init; }
 
-    /// <summary>Gets the median over all rumors of the payloads that a rumor's busiest node sent. Unlike the maximum,
-    /// it does not grow with the odd copy that a member requests because the first is late.</summary>
+    /// <summary>
+    /// Gets the median number of payloads that a rumor's busiest node sent. Unlike the maximum, it ignores the
+    /// occasional extra copy that a member requests because the first copy is late.
+    /// </summary>
     public required double? BusiestSendsP50 { get; init; }
 
     /// <summary>Gets the connections that all nodes opened during the measured rumors.</summary>
     public required long ConnectionsOpened { get; init; }
 
-    /// <summary>Gets the last delivery of the very first rumor, before the measured ones: it meets cold code, and
-    /// connections that have still to be made. Null when it was not delivered everywhere.</summary>
+    /// <summary>
+    /// Gets the time that the first warm-up rumor took to reach all nodes, including JIT compilation and opening
+    /// connections. Null if it did not reach all nodes.
+    /// </summary>
     public required double? FirstMs { get; init; }
 }

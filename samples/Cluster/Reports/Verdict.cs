@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace Cluster.Reports;
 
-/// <summary>Says in one sentence what gossip has saved beside a broadcast, and what it has cost.</summary>
+/// <summary>Says in one sentence what gossip has saved compared with a broadcast, and what it has cost.</summary>
 internal static class Verdict
 {
     /// <param name="name">What to call the gossip, such as "a tree".</param>
-    /// <param name="gossip">Its figures.</param>
-    /// <param name="broadcast">Those of the broadcast.</param>
+    /// <param name="gossip">The statistics of the gossip.</param>
+    /// <param name="broadcast">The statistics of the broadcast.</param>
     public static string Of(string name, SpreadReport gossip, SpreadReport broadcast)
     {
         if (gossip is not { BusiestSendsP50: { } copies, LastDeliveryMsP50: { } time }
