@@ -19,8 +19,8 @@ internal sealed class CacheContext
         Clock = clock ?? TimeProvider.System;
         _created = Clock.GetTimestamp();
         CreatedAt = Now;
-        Reports = new CacheReports(name, () => Started.IsCompletedSuccessfully ? node.Name : null, loggers, meters);
-        _loops = new LoopGuard(Clock, Reports.OnLoopFailed);
+        Diagnostics = new LocalCacheDiagnostics(name, () => Started.IsCompletedSuccessfully ? node.Name : null, loggers, meters);
+        _loops = new LoopGuard(Clock, Diagnostics.OnLoopFailed);
     }
 
     public INode Node { get; }
@@ -30,7 +30,7 @@ internal sealed class CacheContext
 
     public TimeProvider Clock { get; }
 
-    public CacheReports Reports { get; }
+    public LocalCacheDiagnostics Diagnostics { get; }
 
     /// <summary>Gets the current time in UTC ticks, as invalidations carry it.</summary>
     public long Now => Clock.GetUtcNow().UtcTicks;
@@ -75,11 +75,11 @@ internal sealed class CacheContext
 
     /// <param name="services">The service provider.</param>
     /// <param name="name">The cache's name.</param>
-    /// <param name="line">The call that has registered the cache, for the error.</param>
+    /// <param name="registrationCall">The call that has registered the cache, for the error.</param>
     /// <exception cref="InvalidOperationException">The service provider has no node.</exception>
-    public static CacheContext Create(IServiceProvider services, string name, string line) => new(
+    public static CacheContext Create(IServiceProvider services, string name, string registrationCall) => new(
         services.GetService<INode>() ?? throw new InvalidOperationException(
-            $"{line} needs a node, but none is registered. Add the line "
+            $"{registrationCall} needs a node, but none is registered. Add the line "
             + "builder.Services.AddNodeGroups(builder.Configuration.GetSection(\"NodeGroups\"));"),
         name,
         services.GetService<TimeProvider>(),

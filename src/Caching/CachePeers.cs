@@ -29,7 +29,7 @@ internal sealed class CachePeers(CacheContext context, string topic)
     public void Forget(NodeId member) => _hasCache.TryRemove(member, out _);
 
     /// <summary>Queries whether a member has the cache, until it replies, sends a greeting or is gone.</summary>
-    public async Task AskAsync(Member member, CancellationToken stopping)
+    public async Task QueryAsync(Member member, CancellationToken stopping)
     {
         try
         {
@@ -38,7 +38,7 @@ internal sealed class CachePeers(CacheContext context, string topic)
             await Task.Delay(pause, context.Clock, stopping).ConfigureAwait(false);
             while (!_hasCache.ContainsKey(member.Id) && all.View.Contains(member.Id) && !context.HasEnded)
             {
-                if (await TryAskAsync(member, stopping).ConfigureAwait(false) is { } hasCache)
+                if (await TryQueryAsync(member, stopping).ConfigureAwait(false) is { } hasCache)
                 {
                     _hasCache.TryAdd(member.Id, hasCache);
                     return;
@@ -53,7 +53,7 @@ internal sealed class CachePeers(CacheContext context, string topic)
         }
     }
 
-    private async Task<bool?> TryAskAsync(Member member, CancellationToken stopping)
+    private async Task<bool?> TryQueryAsync(Member member, CancellationToken stopping)
     {
         try
         {

@@ -2,7 +2,7 @@ namespace NodeGroups.Caching;
 
 /// <summary>Whether a cache's greeting (see <see cref="Greetings"/>) lists a node, and when its sender met that
 /// node.</summary>
-internal enum Meeting
+internal enum GreetedNode
 {
     /// <summary>The greeting does not list the node.</summary>
     None,
@@ -16,11 +16,11 @@ internal enum Meeting
 
 /// <summary>Encodes and decodes greetings: messages in which a HybridCache or FusionCache lists the members that it has
 /// just met, so that they can detect a merge of clusters.</summary>
-/// <remarks>The IDs of <see cref="Meeting.AtStart"/> have all bits inverted, because a cache of version 0.1.1443 would
+/// <remarks>The IDs of <see cref="GreetedNode.AtStart"/> have all bits inverted, because a cache of version 0.1.1443 would
 /// clear itself if it found its ID.</remarks>
 internal static class Greetings
 {
-    public static Notice Create(IReadOnlyList<Member> members, Meeting meeting)
+    public static Invalidation Create(IReadOnlyList<Member> members, GreetedNode meeting)
     {
         byte[] ids = new byte[members.Count * NodeId.SizeInBytes];
         for (int i = 0; i < members.Count; i++)
@@ -28,16 +28,16 @@ internal static class Greetings
             members[i].Id.Write(ids.AsSpan(i * NodeId.SizeInBytes));
         }
 
-        if (meeting == Meeting.AtStart)
+        if (meeting == GreetedNode.AtStart)
         {
             Invert(ids);
         }
 
-        return new Notice(NoticeKind.Greeting, ids);
+        return new Invalidation(InvalidationKind.Greeting, ids);
     }
 
     /// <returns>How the greeting names a node; null if it is damaged.</returns>
-    public static Meeting? Read(ReadOnlySpan<byte> ids, NodeId node)
+    public static GreetedNode? Read(ReadOnlySpan<byte> ids, NodeId node)
     {
         if (ids.Length % NodeId.SizeInBytes != 0)
         {
@@ -48,11 +48,11 @@ internal static class Greetings
         node.Write(id);
         if (ids.IndexOf(id) >= 0)
         {
-            return Meeting.Later;
+            return GreetedNode.Later;
         }
 
         Invert(id);
-        return ids.IndexOf(id) >= 0 ? Meeting.AtStart : Meeting.None;
+        return ids.IndexOf(id) >= 0 ? GreetedNode.AtStart : GreetedNode.None;
     }
 
     private static void Invert(Span<byte> bytes)

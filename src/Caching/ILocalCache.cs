@@ -10,7 +10,7 @@ internal interface ILocalCache
 
     /// <summary>Applies an invalidation, without publishing. Calls start in order, but may overlap.</summary>
     /// <returns>False if the invalidation is damaged or unknown.</returns>
-    ValueTask<bool> ApplyAsync(Notice notice);
+    ValueTask<bool> ApplyAsync(Invalidation invalidation);
 
     /// <summary>Invalidates all entries in memory, without publishing.</summary>
     ValueTask ClearAsync();

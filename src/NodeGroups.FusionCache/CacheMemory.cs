@@ -19,16 +19,16 @@ internal sealed class CacheMemory
         _cache = cache;
         Options = FusionInternals.OptionsOf(cache);
         ref IMemoryCache memory = ref FusionInternals.MemoryOf(cache);
-        _memory = memory = memory is MemoryCache or ListedMemory ? memory : new ListedMemory(memory);
+        _memory = memory = memory is MemoryCache or KeyTrackingMemoryCache ? memory : new KeyTrackingMemoryCache(memory);
         ref IFusionCacheMemoryLocker locker = ref FusionInternals.LockerOf(cache);
-        locker = Fills = locker as FillWatch ?? new FillWatch(locker);
+        locker = Fills = locker as FillDetector ?? new FillDetector(locker);
     }
 
     public IFusionCache Cache => _cache;
 
     public FusionCacheOptions Options { get; }
 
-    public FillWatch Fills { get; }
+    public FillDetector Fills { get; }
 
     /// <summary>Returns the part of FusionCache that has subscribed; null if the handlers are somebody else's.</summary>
     public static object? SubscriberOf(BackplaneSubscriptionOptions subscription) =>
@@ -87,7 +87,7 @@ internal sealed class CacheMemory
 
     private void ExpireAll(Func<string, bool> isChosen)
     {
-        IEnumerable<object> keys = (_memory as MemoryCache)?.Keys ?? ((ListedMemory)_memory).Keys;
+        IEnumerable<object> keys = (_memory as MemoryCache)?.Keys ?? ((KeyTrackingMemoryCache)_memory).Keys;
         foreach (string key in keys.OfType<string>().Where(isChosen))
         {
             Expire(key, before: long.MaxValue);

@@ -49,10 +49,10 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         (_context, _cacheClock) = (context, cacheClock);
         _keys = new CacheKeys(cacheOptions ?? new FusionCacheOptions());
         _invalidatesOnSet = options?.InvalidateOnSet ?? true;
-        Sender = new NoticeSender(context);
+        Sender = new InvalidationSender(context);
     }
 
-    internal NoticeSender Sender { get; }
+    internal InvalidationSender Sender { get; }
 
     /// <summary>Subscribes to invalidations as soon as the node has started. This method never blocks.</summary>
     /// <param name="options">The cache's channel and handlers.</param>
@@ -71,8 +71,8 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
 
         CacheMemory? memory = CacheMemory.Find(options);
         CacheKeys keys = memory is null ? _keys : new CacheKeys(memory.Options);
-        SubscribedCache cache = new(options, memory, keys, _cacheClock, _context.Reports);
-        Subscription subscription = new(cache, new NoticeListener(_context, Sender, cache));
+        SubscribedCache cache = new(options, memory, keys, _cacheClock, _context.Diagnostics);
+        Subscription subscription = new(cache, new InvalidationListener(_context, Sender, cache));
         if (Interlocked.CompareExchange(ref _subscription, subscription, null) is not null)
         {
             throw new InvalidOperationException(
@@ -83,7 +83,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         memory?.Fills.Stored = cache.OnStored;
         if (!cache.CanClear)
         {
-            LogCannotClear(_context.Reports.Logger, _context.Reports.Name);
+            LogCannotClear(_context.Diagnostics.Logger, _context.Diagnostics.Name);
         }
 
         subscription.Listener.Start("fusion", options.ChannelName);
@@ -117,9 +117,9 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     /// <exception cref="ArgumentException">The message is not valid.</exception>
     public void Publish(BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default)
     {
-        if (CreateNotice(message) is { } notice)
+        if (CreateInvalidation(message) is { } invalidation)
         {
-            Sender.Send(notice);
+            Sender.Send(invalidation);
         }
 
         _ = OnPublishingAsync(message, options);
@@ -135,11 +135,11 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     public async ValueTask PublishAsync(
         BackplaneMessage message, FusionCacheEntryOptions options, CancellationToken token = default)
     {
-        Notice? notice = CreateNotice(message);
+        Invalidation? invalidation = CreateInvalidation(message);
         Task checking = OnPublishingAsync(message, options);
-        if (notice is not null)
+        if (invalidation is not null)
         {
-            await Sender.SendAsync(notice.Value, token).ConfigureAwait(false);
+            await Sender.SendAsync(invalidation.Value, token).ConfigureAwait(false);
         }
 
         await checking.ConfigureAwait(false);
@@ -149,7 +149,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     {
         if (_invalidatesOnSet && !cache.HasDistributedCache && !cache.DefaultEntryOptions.SkipBackplaneNotifications)
         {
-            LogFillsEvict(_context.Reports.Logger, _context.Reports.Name);
+            LogFillsEvict(_context.Diagnostics.Logger, _context.Diagnostics.Name);
         }
     }
 
@@ -166,7 +166,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     private static partial void LogCannotClear(ILogger logger, string cache);
 
     /// <returns>The invalidation; null if the message is not to be published.</returns>
-    private Notice? CreateNotice(BackplaneMessage message)
+    private Invalidation? CreateInvalidation(BackplaneMessage message)
     {
         ArgumentNullException.ThrowIfNull(message);
         if (!message.IsValid())
@@ -181,7 +181,7 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
         }
 
         bool isChange = Volatile.Read(ref _subscription)?.Cache.IsKnownChange(message) == true;
-        return new Notice(NoticeKind.Message, BackplaneMessage.ToByteArray(message))
+        return new Invalidation(InvalidationKind.Message, BackplaneMessage.ToByteArray(message))
         {
             Times = (isChange ? message.Timestamp : 0, _context.Now),
         };
@@ -205,5 +205,5 @@ public sealed partial class NodeGroupsBackplane : IFusionCacheBackplane
     }
 
     /// <summary>The FusionCache that has subscribed to this backplane, and its listener.</summary>
-    private sealed record Subscription(SubscribedCache Cache, NoticeListener Listener);
+    private sealed record Subscription(SubscribedCache Cache, InvalidationListener Listener);
 }

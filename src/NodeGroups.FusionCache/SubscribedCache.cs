@@ -20,9 +20,9 @@ namespace NodeGroups.Caching;
 /// <param name="memory">The cache's memory, if it can be reached.</param>
 /// <param name="keys">The cache's keys.</param>
 /// <param name="clock">The clock with which the cache stamps its entries.</param>
-/// <param name="reports">The cache's log and metrics.</param>
+/// <param name="diagnostics">The cache's log and metrics.</param>
 internal sealed class SubscribedCache(
-    BackplaneSubscriptionOptions subscription, CacheMemory? memory, CacheKeys keys, TimeProvider clock, CacheReports reports)
+    BackplaneSubscriptionOptions subscription, CacheMemory? memory, CacheKeys keys, TimeProvider clock, LocalCacheDiagnostics diagnostics)
     : ILocalCache
 {
     /// <summary>The source of messages that the backplane makes. A cache ignores those with its own id.</summary>
@@ -40,7 +40,7 @@ internal sealed class SubscribedCache(
     };
 
     private readonly StampTable _tags = new();
-    private readonly OwnSets _ownSets = new();
+    private readonly LocalSetTimes _localSetTimes = new();
 
     /// <summary>When each key was removed, or set by another instance. A fill that started earlier is stale.</summary>
     private readonly StampTable _changes = new();
@@ -57,7 +57,7 @@ internal sealed class SubscribedCache(
 
     /// <summary>Set while a stale fill is being undone. That must not count as a change, or instances would undo each
     /// other's fills forever.</summary>
-    private readonly AsyncLocal<bool> _isTakingBack = new();
+    private readonly AsyncLocal<bool> _isUndoing = new();
     private long _cleared;
 
     /// <summary>Gets whether memory can be cleared without affecting the L2 cache.</summary>
@@ -69,9 +69,9 @@ internal sealed class SubscribedCache(
 
     public ValueTask OnConnectedAsync() => ReportConnectionAsync(isReconnection: false);
 
-    public async ValueTask<bool> ApplyAsync(Notice notice)
+    public async ValueTask<bool> ApplyAsync(Invalidation invalidation)
     {
-        if (Read(notice) is not { CacheKey: { } key } message)
+        if (Read(invalidation) is not { CacheKey: { } key } message)
         {
             return false;
         }
@@ -86,7 +86,7 @@ internal sealed class SubscribedCache(
         {
             await ApplyTagAsync(message, key, isOwn).ConfigureAwait(false);
         }
-        else if (!isOwn && !_ownSets.HasLater(key, message.Timestamp, Now))
+        else if (!isOwn && !_localSetTimes.HasLater(key, message.Timestamp, Now))
         {
             // A stamp in the future would keep a key uncached.
             long stamp = Math.Min(message.Timestamp, Now);
@@ -97,7 +97,7 @@ internal sealed class SubscribedCache(
                 _arrivals.Raise(key, Now);
             }
 
-            if (notice.Times is { } times ? times.Changed > 0 : !isWrite)
+            if (invalidation.Times is { } times ? times.Changed > 0 : !isWrite)
             {
                 _changes.Raise(key, stamp);
             }
@@ -131,7 +131,7 @@ internal sealed class SubscribedCache(
 
     /// <summary>Returns whether a message that the cache is publishing surely comes from a change of the data.</summary>
     public bool IsKnownChange(BackplaneMessage message) =>
-        memory is not null && memory.Fills.FillOf(message) is null && !_isTakingBack.Value;
+        memory is not null && memory.Fills.FillOf(message) is null && !_isUndoing.Value;
 
     /// <summary>Reapplies an invalidation or clearing that arrived while an older value was being loaded.</summary>
     public void OnStored(Fill fill)
@@ -148,7 +148,7 @@ internal sealed class SubscribedCache(
     public async ValueTask OnPublishingAsync(BackplaneMessage message, FusionCacheEntryOptions options)
     {
         (string key, long stamp) = (message.CacheKey!, message.Timestamp);
-        if (keys.IsTag(key) || _isTakingBack.Value)
+        if (keys.IsTag(key) || _isUndoing.Value)
         {
             return;
         }
@@ -174,7 +174,7 @@ internal sealed class SubscribedCache(
         {
             if (!memory!.Cache.HasDistributedCache && options is { SkipMemoryCacheWrite: false })
             {
-                _ownSets.Record(key, stamp);
+                _localSetTimes.Record(key, stamp);
             }
 
             return;
@@ -188,7 +188,7 @@ internal sealed class SubscribedCache(
         if (fill is not null && _changes.Get(key) > fill.Began && lastWrite < fill.Stored
             && memory!.Cache.HasDistributedCache && options is { SkipDistributedCacheWrite: false })
         {
-            await TakeBackAsync(memory.Cache, key, options).ConfigureAwait(false);
+            await UndoFillAsync(memory.Cache, key, options).ConfigureAwait(false);
         }
         else if (outdated > (fill?.Began ?? stamp))
         {
@@ -196,12 +196,12 @@ internal sealed class SubscribedCache(
         }
     }
 
-    private static BackplaneMessage? Read(Notice notice)
+    private static BackplaneMessage? Read(Invalidation invalidation)
     {
         try
         {
-            return notice.Kind == NoticeKind.Message
-                && BackplaneMessage.FromByteArray(notice.Content.ToArray()) is { } message
+            return invalidation.Kind == InvalidationKind.Message
+                && BackplaneMessage.FromByteArray(invalidation.Content.ToArray()) is { } message
                 && message.IsValid() ? message : null;
         }
         catch (Exception exception) when (exception
@@ -213,16 +213,16 @@ internal sealed class SubscribedCache(
 
     private long OutdatedUntil(string key) => Math.Max(_outdated.Get(key), Volatile.Read(ref _cleared));
 
-    private async Task TakeBackAsync(IFusionCache cache, string key, FusionCacheEntryOptions options)
+    private async Task UndoFillAsync(IFusionCache cache, string key, FusionCacheEntryOptions options)
     {
         try
         {
-            _isTakingBack.Value = true;
+            _isUndoing.Value = true;
             await cache.ExpireAsync(keys.WithoutPrefix(key), options).ConfigureAwait(false);
         }
         catch (Exception exception)
         {
-            reports.OnTakingBackFailed(exception);
+            diagnostics.OnUndoFailed(exception);
         }
     }
 

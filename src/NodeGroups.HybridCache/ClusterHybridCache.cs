@@ -12,7 +12,7 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
     private readonly AsyncLocal<Load?> _fillOfBaseClass = new();
     private readonly InnerCache _inner;
     private readonly CacheContext _context;
-    private readonly NoticeListener _listener;
+    private readonly InvalidationListener _listener;
     private readonly GuardedReads _reads;
     private readonly string _name;
     private SiblingCaches? _siblings;
@@ -21,13 +21,13 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
     {
         (_inner, _context) = (inner, context);
         _name = name;
-        Sender = new NoticeSender(context);
+        Sender = new InvalidationSender(context);
         _reads = new GuardedReads(this, inner, context);
-        _listener = new NoticeListener(context, Sender, this);
+        _listener = new InvalidationListener(context, Sender, this);
         _listener.Start("hybrid", name);
     }
 
-    public NoticeSender Sender { get; }
+    public InvalidationSender Sender { get; }
 
     private InvalidationHistory History => _inner.History;
 
@@ -106,12 +106,12 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
 
     // A received invalidation reaches these two methods if an outer decorator is connected too.
     public override ValueTask RemoveAsync(string key, CancellationToken cancellationToken = default) =>
-        NoticeScope.Current is not null
+        LocalInvalidationScope.Current is not null
             ? _inner.EvictAsync(key)
             : ChangeAsync(key, () => _inner.Cache.RemoveAsync(key, cancellationToken), cancellationToken);
 
     public override ValueTask RemoveByTagAsync(string tag, CancellationToken cancellationToken = default) =>
-        NoticeScope.Current switch
+        LocalInvalidationScope.Current switch
         {
             { Time: { } time } => _inner.EvictTagAsync(tag, time),
             not null => _inner.ClearMemoryAsync(),
@@ -128,8 +128,8 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
     /// <summary>Returns whether another cache has the same node and topic.</summary>
     public bool IsSameAs(ClusterHybridCache other) => _name == other._name && _context.Node.Equals(other._context.Node);
 
-    /// <inheritdoc cref="NoticeListener.Receive(Notice)"/>
-    public void Receive(Notice notice) => _listener.Receive(notice);
+    /// <inheritdoc cref="InvalidationListener.Receive(Invalidation)"/>
+    public void Receive(Invalidation invalidation) => _listener.Receive(invalidation);
 
     public void Dispose()
     {
@@ -140,28 +140,28 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
 
     ValueTask ILocalCache.OnConnectedAsync() => ValueTask.CompletedTask;
 
-    async ValueTask<bool> ILocalCache.ApplyAsync(Notice notice)
+    async ValueTask<bool> ILocalCache.ApplyAsync(Invalidation invalidation)
     {
-        if (TextNotices.Read(notice) is not { } text)
+        if (InvalidationText.Read(invalidation) is not { } text)
         {
             return false;
         }
 
         // A time in the future would keep a tag's entries uncached until then.
-        long changed = Math.Clamp(notice.Times?.Changed ?? long.MaxValue, 0, _context.Now);
-        if (notice is { IsFromThisNode: false, Kind: NoticeKind.Key } && !History.OwnSets.HasLater(text, changed, _context.Now))
+        long changed = Math.Clamp(invalidation.Times?.Changed ?? long.MaxValue, 0, _context.Now);
+        if (invalidation is { IsFromThisNode: false, Kind: InvalidationKind.Key } && !History.LocalSetTimes.HasLater(text, changed, _context.Now))
         {
             await _inner.EvictAsync(text).ConfigureAwait(false);
         }
-        else if (notice is { IsFromThisNode: false, Kind: NoticeKind.Tag })
+        else if (invalidation is { IsFromThisNode: false, Kind: InvalidationKind.Tag })
         {
             await _inner.EvictTagAsync(text, changed).ConfigureAwait(false);
         }
 
-        if (notice.Kind == NoticeKind.Key && _inner.SecondLevel?.Fills.TakeOvertaken(text, changed) is { } write)
+        if (invalidation.Kind == InvalidationKind.Key && _inner.L2Cache?.Fills.TakeStale(text, changed) is { } write)
         {
             // Later invalidations must not wait for the L2 cache.
-            _ = TakeBackAsync(text, write);
+            _ = UndoFillAsync(text, write);
         }
 
         return true;
@@ -187,7 +187,7 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         finally
         {
             History.EndChange(key);
-            await PublishAsync(NoticeKind.Key, key, began, cancellationToken).ConfigureAwait(false);
+            await PublishAsync(InvalidationKind.Key, key, began, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -200,34 +200,34 @@ internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
         }
         finally
         {
-            await PublishAsync(NoticeKind.Tag, tag, began, cancellationToken).ConfigureAwait(false);
+            await PublishAsync(InvalidationKind.Tag, tag, began, cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private ValueTask PublishAsync(NoticeKind kind, string text, long began, CancellationToken cancellationToken)
+    private ValueTask PublishAsync(InvalidationKind kind, string text, long began, CancellationToken cancellationToken)
     {
-        Notice notice = TextNotices.Create(kind, text) with { Times = (began, _context.Now) };
-        _siblings?.Notify(this, notice);
-        return Sender.SendAsync(notice, cancellationToken);
+        Invalidation invalidation = InvalidationText.Create(kind, text) with { Times = (began, _context.Now) };
+        _siblings?.Notify(this, invalidation);
+        return Sender.SendAsync(invalidation, cancellationToken);
     }
 
     /// <summary>Removes a stale factory result that reached the L2 cache after the change that invalidated
     /// it.</summary>
-    private async Task TakeBackAsync(string key, FillWrite write)
+    private async Task UndoFillAsync(string key, FillWrite write)
     {
         try
         {
-            if (await _inner.SecondLevel!.StillHasAsync(key, write).ConfigureAwait(false))
+            if (await _inner.L2Cache!.StillHasAsync(key, write).ConfigureAwait(false))
             {
                 // Other instances may have copied the value. A time of 0 keeps them from undoing their own writes.
                 await _inner.Cache.RemoveAsync(key).ConfigureAwait(false);
                 await _inner.EvictAsync(key).ConfigureAwait(false);
-                await PublishAsync(NoticeKind.Key, key, began: 0, default).ConfigureAwait(false);
+                await PublishAsync(InvalidationKind.Key, key, began: 0, default).ConfigureAwait(false);
             }
         }
         catch (Exception exception)
         {
-            _context.Reports.OnTakingBackFailed(exception);
+            _context.Diagnostics.OnUndoFailed(exception);
         }
     }
 

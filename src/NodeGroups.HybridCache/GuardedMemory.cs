@@ -7,9 +7,9 @@ namespace NodeGroups.Caching;
 /// because it could replace a newer value.</summary>
 /// <param name="memory">The application's memory cache, which others use too.</param>
 /// <param name="history">The cache's history.</param>
-/// <param name="hasSecondLevel">Whether there is an L2 cache. If so, our tag history expires entries instead of
+/// <param name="hasL2Cache">Whether there is an L2 cache. If so, our tag history expires entries instead of
 /// HybridCache's.</param>
-internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory history, Func<bool> hasSecondLevel)
+internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory history, Func<bool> hasL2Cache)
     : IMemoryCache
 {
     public bool TryGetValue(object key, out object? value) => memory.TryGetValue(key, out value);
@@ -22,13 +22,13 @@ internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory his
             return entry;
         }
 
-        if (hasSecondLevel())
+        if (hasL2Cache())
         {
             entry.ExpirationTokens.Add(load);
         }
         else if (load is { Source: LoadSource.Caller, Key: not null })
         {
-            history.OwnSets.Record(load.Key, load.StartedAt);
+            history.LocalSetTimes.Record(load.Key, load.StartedAt);
         }
 
         return load.Source == LoadSource.Caller ? entry : new GuardedEntry(entry, load, history);
@@ -78,7 +78,7 @@ internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory his
         {
             lock (history.Lock)
             {
-                if (!load.IsOvertaken)
+                if (!load.IsStale)
                 {
                     entry.Value = Value;
                 }

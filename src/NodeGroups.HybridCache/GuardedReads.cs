@@ -65,11 +65,11 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
             {
                 return await reading.ConfigureAwait(false);
             }
-            catch (OvertakenException<T> overtaken) when (overtaken.Owner == this && overtaken.Key == read.Key)
+            catch (StaleValueException<T> stale) when (stale.Owner == this && stale.Key == read.Key)
             {
-                if (read.Number <= overtaken.Number)
+                if (read.Number <= stale.Number)
                 {
-                    return await CopyAsync(overtaken.Value).ConfigureAwait(false);
+                    return await CopyAsync(stale.Value).ConfigureAwait(false);
                 }
 
                 // This caller may know of the change. The next factory starts after it arrived, so that value is recent
@@ -108,7 +108,7 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
         Read<T> read, Load load, object? entryContext, CancellationToken token)
     {
         T value;
-        bool isOvertaken;
+        bool isStale;
         load.BeginFactory();
         try
         {
@@ -116,10 +116,10 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
         }
         finally
         {
-            isOvertaken = load.EndFactory();
+            isStale = load.EndFactory();
         }
 
-        return isOvertaken ? throw new OvertakenException<T>(this, read.Key, read.Number, value) : value;
+        return isStale ? throw new StaleValueException<T>(this, read.Key, read.Number, value) : value;
     }
 
     /// <summary>The arguments of one <c>GetOrCreateAsync</c> call. <c>Number</c> is the last invalidation before the
@@ -142,7 +142,7 @@ internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, C
 
     /// <summary>Carries an invalidated factory result to the waiting callers without letting HybridCache store
     /// it.</summary>
-    private sealed class OvertakenException<T>(GuardedReads owner, string key, long number, T value)
+    private sealed class StaleValueException<T>(GuardedReads owner, string key, long number, T value)
         : Exception("The entry was invalidated while its factory ran. NodeGroups handles this exception.")
     {
         public GuardedReads Owner => owner;

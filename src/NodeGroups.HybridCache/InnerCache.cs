@@ -32,12 +32,12 @@ internal sealed class InnerCache : IDisposable
 
     public InvalidationHistory History { get; } = new();
 
-    public GuardedSecondLevel? SecondLevel => _services.SecondLevel;
+    public GuardedL2Cache? L2Cache => _services.L2Cache;
 
     public ValueTask EvictAsync(string key)
     {
         History.RecordKey(key);
-        return NoticeScope.RunAsync(time: null, () => Cache.RemoveAsync(key));
+        return LocalInvalidationScope.RunAsync(time: null, () => Cache.RemoveAsync(key));
     }
 
     /// <summary>Applies the removal of a tag. In memory, all entries with the tag are dropped. In the L2 cache, only
@@ -55,7 +55,7 @@ internal sealed class InnerCache : IDisposable
     public ValueTask RemoveByTagAsync(string tag, long now, CancellationToken cancellationToken)
     {
         Load.RecordTagOfCaller(History, tag);
-        if (SecondLevel is not null)
+        if (L2Cache is not null)
         {
             TagTime known = TimeOf(tag);
             lock (known)
@@ -74,9 +74,9 @@ internal sealed class InnerCache : IDisposable
 
         // HybridCache would apply this tag to the L2 cache too. With an L2 cache, the history alone expires the entries
         // in memory.
-        return SecondLevel is not null
+        return L2Cache is not null
             ? ValueTask.CompletedTask
-            : NoticeScope.RunAsync(time: null, () => Cache.RemoveByTagAsync(InvalidationHistory.AllTag));
+            : LocalInvalidationScope.RunAsync(time: null, () => Cache.RemoveByTagAsync(InvalidationHistory.AllTag));
     }
 
     public void Dispose()
@@ -102,7 +102,7 @@ internal sealed class InnerCache : IDisposable
             TagTime known = TimeOf(tag);
             if (known.RefreshedAfter < clearings)
             {
-                if (await SecondLevel!.ReadTagTimeAsync(tag, cancellationToken).ConfigureAwait(false) is { } time)
+                if (await L2Cache!.ReadTagTimeAsync(tag, cancellationToken).ConfigureAwait(false) is { } time)
                 {
                     await RaiseTagTimeAsync(tag, time).ConfigureAwait(false);
                 }
@@ -116,11 +116,11 @@ internal sealed class InnerCache : IDisposable
     /// </summary>
     private ValueTask RaiseTagTimeAsync(string tag, long time)
     {
-        TagTime known = SecondLevel is null ? new TagTime() : TimeOf(tag);
+        TagTime known = L2Cache is null ? new TagTime() : TimeOf(tag);
         lock (known)
         {
             known.Removed = Math.Max(known.Removed, time);
-            return NoticeScope.RunAsync(known.Removed, () => Cache.RemoveByTagAsync(tag));
+            return LocalInvalidationScope.RunAsync(known.Removed, () => Cache.RemoveByTagAsync(tag));
         }
     }
 

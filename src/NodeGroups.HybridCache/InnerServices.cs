@@ -12,10 +12,10 @@ internal sealed class InnerServices(
     : IKeyedServiceProvider
 {
     private bool _hasMemory;
-    private GuardedSecondLevel? _secondLevel;
+    private GuardedL2Cache? _l2Cache;
 
     /// <summary>Gets the L2 cache, if the cache has resolved both of its levels from this provider.</summary>
-    public GuardedSecondLevel? SecondLevel => _hasMemory ? _secondLevel : null;
+    public GuardedL2Cache? L2Cache => _hasMemory ? _l2Cache : null;
 
     /// <summary>Creates the cache of a registration that has a type or a factory.</summary>
     public object Create(ServiceDescriptor cache, object? key)
@@ -47,15 +47,15 @@ internal sealed class InnerServices(
     {
         IMemoryCache memory when type == typeof(IMemoryCache) => Wrap(memory),
         IDistributedCache level when type == typeof(IDistributedCache) =>
-            IsIgnored(level) ? null : _secondLevel = GuardedSecondLevel.Create(level, history, context, refreshTags),
-        TimeProvider clock when type == typeof(TimeProvider) => new NoticeClock(clock, this),
+            IsIgnored(level) ? null : _l2Cache = GuardedL2Cache.Create(level, history, context, refreshTags),
+        TimeProvider clock when type == typeof(TimeProvider) => new InvalidationClock(clock, this),
         _ => service,
     };
 
     private GuardedMemory Wrap(IMemoryCache memory)
     {
         _hasMemory = true;
-        return new GuardedMemory(memory, history, () => SecondLevel is not null);
+        return new GuardedMemory(memory, history, () => L2Cache is not null);
     }
 
     /// <summary>Returns whether HybridCache would ignore an L2 cache because it is only in memory. It cannot detect
@@ -66,13 +66,13 @@ internal sealed class InnerServices(
 
     /// <summary>A clock that returns the original time of a tag's removal while that removal is replayed, because
     /// HybridCache takes the time from its clock.</summary>
-    private sealed class NoticeClock(TimeProvider clock, InnerServices owner) : TimeProvider
+    private sealed class InvalidationClock(TimeProvider clock, InnerServices owner) : TimeProvider
     {
         public override TimeZoneInfo LocalTimeZone => clock.LocalTimeZone;
 
         public override long TimestampFrequency => clock.TimestampFrequency;
 
-        public override DateTimeOffset GetUtcNow() => owner.SecondLevel is not null && NoticeScope.Current?.Time is { } time
+        public override DateTimeOffset GetUtcNow() => owner.L2Cache is not null && LocalInvalidationScope.Current?.Time is { } time
             ? new DateTimeOffset(time, TimeSpan.Zero)
             : clock.GetUtcNow();
 

@@ -23,7 +23,7 @@ internal sealed class InvalidationHistory
     /// <summary>Gets the lock that keeps invalidations from being recorded while it is held.</summary>
     public Lock Lock { get; } = new();
 
-    public OwnSets OwnSets { get; } = new();
+    public LocalSetTimes LocalSetTimes { get; } = new();
 
     /// <summary>Gets the number of the latest invalidation.</summary>
     public long Latest => Volatile.Read(ref _latest);

@@ -5,7 +5,7 @@ namespace NodeGroups.Caching;
 /// <summary>Where a value that is being stored in HybridCache comes from.</summary>
 internal enum LoadSource
 {
-    SecondLevel,
+    L2Cache,
     Factory,
 
     /// <summary>The application's own <c>SetAsync</c>, which is always stored.</summary>
@@ -36,7 +36,7 @@ internal sealed class Load(InvalidationHistory history, LoadSource source, strin
 
     public bool IsFactoryRunning { get; private set; }
 
-    public bool IsOvertaken =>
+    public bool IsStale =>
         source != LoadSource.Caller && (_history.IsKeyInvalidatedSince(_number, key) || HasChanged);
 
     public bool HasChanged => _history.IsTagInvalidatedSince(Volatile.Read(ref _number), Tags);
@@ -52,7 +52,7 @@ internal sealed class Load(InvalidationHistory history, LoadSource source, strin
     {
         lock (history.Lock)
         {
-            Load? caller = CurrentOf(history) is { IsFactoryRunning: true, IsOvertaken: false } load ? load : null;
+            Load? caller = CurrentOf(history) is { IsFactoryRunning: true, IsStale: false } load ? load : null;
             history.RecordTag(tag);
             caller?._number = history.Latest;
         }
@@ -72,11 +72,11 @@ internal sealed class Load(InvalidationHistory history, LoadSource source, strin
         lock (_history.Lock)
         {
             // The history may forget the key from now on, so later checks must start at the latest number.
-            bool isOvertaken = IsOvertaken;
-            _number = isOvertaken ? _number : _history.Latest;
+            bool isStale = IsStale;
+            _number = isStale ? _number : _history.Latest;
             IsFactoryRunning = false;
             _history.EndFactory(key);
-            return isOvertaken;
+            return isStale;
         }
     }
 

@@ -26,7 +26,7 @@ internal sealed class RecentFills
 
     /// <summary>Removes and returns a key's write if its factory or the write itself was in flight when a change
     /// started.</summary>
-    public FillWrite? TakeOvertaken(string key, long changed)
+    public FillWrite? TakeStale(string key, long changed)
     {
         lock (_lock)
         {

@@ -23,13 +23,13 @@ internal sealed class SiblingCaches
         }
     }
 
-    public void Notify(ClusterHybridCache sender, Notice notice)
+    public void Notify(ClusterHybridCache sender, Invalidation invalidation)
     {
         foreach (ClusterHybridCache cache in _caches)
         {
             if (cache != sender && cache.IsSameAs(sender))
             {
-                cache.Receive(notice);
+                cache.Receive(invalidation);
             }
         }
     }

@@ -23,7 +23,7 @@ public sealed class NodeMachine
     private readonly PeerLinks _links;
 
     /// <summary>The next deadline, excluding those of calls.</summary>
-    private MonotonicTime _nextBesidesCalls;
+    private MonotonicTime _nextNonCallDeadline;
     private bool _started;
     private bool _left;
 
@@ -68,10 +68,10 @@ public sealed class NodeMachine
     internal NodeId SeedNodeId => _membership.SeedNodeId;
 
     /// <summary>Gets or sets how far the process is lagging. The shell sets it before <see cref="Advance"/>.</summary>
-    internal OwnPace Pace
+    internal ProcessLag Lag
     {
-        get => _membership.Pace;
-        set => _membership.Pace = value;
+        get => _membership.Lag;
+        set => _membership.Lag = value;
     }
 
     /// <summary>Gets the detector of members that answer late.</summary>
@@ -211,7 +211,7 @@ public sealed class NodeMachine
         using MachineEffects.Input input = Open(effects);
         Enter(now);
         RumorId? id = _left ? null : _gossip.TryPublish(group, kind, topic, payload, now, trace);
-        _nextBesidesCalls = _left ? _nextBesidesCalls : MonotonicTime.Min(_nextBesidesCalls, _gossip.NextDeadline);
+        _nextNonCallDeadline = _left ? _nextNonCallDeadline : MonotonicTime.Min(_nextNonCallDeadline, _gossip.NextDeadline);
         SettleBriefly(now);
         return id;
     }
@@ -289,7 +289,7 @@ public sealed class NodeMachine
         if (pause > TimeSpan.Zero)
         {
             _gossip.OnPaused(pause, now);
-            _nextBesidesCalls = now;
+            _nextNonCallDeadline = now;
         }
     }
 
@@ -316,22 +316,22 @@ public sealed class NodeMachine
             }
         }
 
-        _nextBesidesCalls = _left ? MonotonicTime.Never : MonotonicTime.Min(
+        _nextNonCallDeadline = _left ? MonotonicTime.Never : MonotonicTime.Min(
             MonotonicTime.Min(_membership.NextDeadline, _gossip.NextDeadline),
             _membership.HasLeft ? MonotonicTime.Never : MonotonicTime.Min(_groups.Next, _links.Deadline));
-        NextDeadline = MonotonicTime.Min(_nextBesidesCalls, _calls.NextDeadline);
+        NextDeadline = MonotonicTime.Min(_nextNonCallDeadline, _calls.NextDeadline);
     }
 
     /// <summary>Ends an input that changed neither members nor groups.</summary>
     private void SettleBriefly(MonotonicTime now)
     {
-        if (_nextBesidesCalls <= now)
+        if (_nextNonCallDeadline <= now)
         {
             Settle(now);
         }
         else
         {
-            NextDeadline = MonotonicTime.Min(_nextBesidesCalls, _calls.NextDeadline);
+            NextDeadline = MonotonicTime.Min(_nextNonCallDeadline, _calls.NextDeadline);
         }
     }
 
@@ -365,7 +365,7 @@ public sealed class NodeMachine
         Counters.MessagesReceived++;
         if (message is not GossipEnvelope)
         {
-            _gossip.OnHeard(from.Id, message, now);
+            _gossip.OnPeerActive(from.Id, message, now);
         }
 
         if (!message.IsMembership)
@@ -377,7 +377,7 @@ public sealed class NodeMachine
         {
             case MembershipMessage membership:
                 _membership.Receive(from, membership);
-                _links.OnReceived(from.Id, isAnswer: membership is Ack, now);
+                _links.OnReceived(from.Id, isReply: membership is Ack, now);
                 break;
             case LostMembers lost:
                 _membership.Receive(lost);
@@ -427,8 +427,8 @@ public sealed class NodeMachine
             case PublishRumor publish:
                 _gossip.Publish(publish, now);
                 break;
-            case AwaitReceipts awaiting:
-                _gossip.AwaitReceipts(awaiting, now);
+            case AwaitAcks awaiting:
+                _gossip.AwaitAcks(awaiting, now);
                 break;
             case SetReaderPressure pressure:
                 _gossip.SetPressure(pressure, now);

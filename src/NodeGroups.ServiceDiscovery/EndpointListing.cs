@@ -9,12 +9,12 @@ internal sealed record EndpointListing(MemberEndpoint[] Endpoints, CancellationT
 /// <param name="Tag">The <see cref="EndpointTag"/> of the service.</param>
 /// <param name="Url">The address.</param>
 /// <param name="Member">The member, which may have further addresses.</param>
-/// <param name="Troubles">The reasons to avoid the member.</param>
-internal sealed record MemberEndpoint(string Tag, Uri Url, NodeId Member, MemberTroubles Troubles);
+/// <param name="Exclusions">The reasons to avoid the member.</param>
+internal sealed record MemberEndpoint(string Tag, Uri Url, NodeId Member, ExclusionReasons Exclusions);
 
 /// <summary>The reasons why service discovery may exclude a member's endpoints.</summary>
 [Flags]
-internal enum MemberTroubles
+internal enum ExclusionReasons
 {
     None = 0,
     Slow = 1,

@@ -20,7 +20,7 @@ internal sealed class Arguments
         .. ConfiguredSecurity.Settings.Select(static name => NodeVariables.LongName($"Security:{name}")),
     ];
 
-    private readonly TypedLine _line;
+    private readonly ParsedCommandLine _line;
     private readonly Dictionary<string, string> _options;
     private readonly Func<string, string?> _environment;
     private readonly NodeVariables _variables;
@@ -38,7 +38,7 @@ internal sealed class Arguments
                 + "Write the key to a file, and pass the file with --key-file.");
         }
 
-        _line = new TypedLine(args);
+        _line = new ParsedCommandLine(args);
         _options = _line.Options;
         if (!ShowsHelp && !ShowsVersion)
         {
@@ -54,7 +54,7 @@ internal sealed class Arguments
 
     public bool ChecksSetting => _options.ContainsKey("--check");
 
-    /// <inheritdoc cref="TypedLine.Command"/>
+    /// <inheritdoc cref="ParsedCommandLine.Command"/>
     public string Command => _line.Command;
 
     /// <summary>Gets a positional argument of the command; null if it was omitted.</summary>
@@ -63,7 +63,7 @@ internal sealed class Arguments
     /// <summary>Gets a sentence for each variable that is misspelt.</summary>
     public IReadOnlyList<string> Warnings => _variables.WarningsWithoutConfiguration;
 
-    public string ClusterId => Filled("--cluster") is { } given ? CheckName("--cluster", given)
+    public string ClusterId => FindNonEmptyOption("--cluster") is { } given ? CheckName("--cluster", given)
         : FindVariable("ClusterId") is var (variable, text) ? CheckName(variable, text)
         : "default";
 
@@ -74,7 +74,7 @@ internal sealed class Arguments
     /// <summary>Gets the prefix of the cache keys to remove, as typed; null if there is none.</summary>
     public string? Prefix => _options.GetValueOrDefault("--prefix");
 
-    public TimeSpan Timeout => Filled("--timeout") is not { } text ? TimeSpan.FromSeconds(5)
+    public TimeSpan Timeout => FindNonEmptyOption("--timeout") is not { } text ? TimeSpan.FromSeconds(5)
         : double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double seconds)
             && seconds is >= 0.001 and <= 86_400 ? TimeSpan.FromSeconds(seconds)
         : throw ToolException.Usage($"--timeout must be a number of seconds from 0.001 to 86400, not '{text}'.");
@@ -83,8 +83,8 @@ internal sealed class Arguments
 
     /// <summary>Returns the addresses of the nodes to try, in order; at least one.</summary>
     public IReadOnlyList<NodeAddress> FindNodes() =>
-        Filled("--node") is { } given ? [ReadNode("--node", given)]
-        : Filled("--seeds-folder") is { } folder ? ListedNodes.Read(folder, ClusterId)
+        FindNonEmptyOption("--node") is { } given ? [ReadNode("--node", given)]
+        : FindNonEmptyOption("--seeds-folder") is { } folder ? ListedNodes.Read(folder, ClusterId)
         : _variables.ReadShort(NodeVariable) is { } text ? [ReadNode(NodeVariable, text)]
         : FindOwnNode() is { } own ? [own]
         : FindVariable("SeedsFolder") is var (_, shared) ? ListedNodes.Read(shared, ClusterId)
@@ -138,9 +138,9 @@ internal sealed class Arguments
 
     private ClusterSecurity? FindGivenSecurity()
     {
-        string?[] certificate = [.. s_certificate.Select(Filled)];
+        string?[] certificate = [.. s_certificate.Select(FindNonEmptyOption)];
         bool hasCertificate = certificate.Any(static file => file is not null);
-        string? keyFile = Filled("--key-file");
+        string? keyFile = FindNonEmptyOption("--key-file");
         if (hasCertificate && (keyFile is not null || !certificate.All(static file => file is not null)))
         {
             throw ToolException.Usage(
@@ -162,14 +162,14 @@ internal sealed class Arguments
     }
 
     /// <summary>Returns the value of an option; null if it is not given, or empty.</summary>
-    private string? Filled(string option) =>
+    private string? FindNonEmptyOption(string option) =>
         _options.GetValueOrDefault(option)?.Trim() is { Length: > 0 } text ? text : null;
 
     /// <exception cref="ToolException">The command is invalid, or its options contradict each other.</exception>
     private void Check()
     {
         _line.CheckCommand();
-        if (Filled("--node") is not null && Filled("--seeds-folder") is not null)
+        if (FindNonEmptyOption("--node") is not null && FindNonEmptyOption("--seeds-folder") is not null)
         {
             throw ToolException.Usage("Specify either --node or --seeds-folder, not both.");
         }

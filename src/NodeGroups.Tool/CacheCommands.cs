@@ -7,7 +7,7 @@ namespace NodeGroups.Tool;
 internal static class CacheCommands
 {
     /// <summary>The time for all removals, which the queried node reports in one reply.</summary>
-    private static readonly TimeSpan s_clearing = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan s_clearTimeout = TimeSpan.FromMinutes(2);
 
     public static async Task<int> RunAsync(Session session, CancellationToken cancellationToken)
     {
@@ -16,7 +16,7 @@ internal static class CacheCommands
         JsonElement reply = await session.CallNodeAsync(
             clears ? "nodegroups.cache.clear" : "nodegroups.cache.survey",
             WriteRequest,
-            clears ? arguments.Timeout + s_clearing : arguments.Timeout,
+            clears ? arguments.Timeout + s_clearTimeout : arguments.Timeout,
             cancellationToken);
         JsonElement[] instances = [.. reply.GetProperty("instances").EnumerateArray()];
         if (instances.Length == 0)
@@ -83,9 +83,9 @@ internal static class CacheCommands
             {
                 json.WriteString("name", instance.GetProperty("name").GetString());
                 json.WriteString("address", instance.GetProperty("address").GetString());
-                foreach (string figure in (string[])["entries", "bytes", "bytesLimit", "evictions"])
+                foreach (string statistic in (string[])["entries", "bytes", "bytesLimit", "evictions"])
                 {
-                    json.WriteNumber(figure, instance.GetProperty("size").GetProperty(figure).GetInt64());
+                    json.WriteNumber(statistic, instance.GetProperty("size").GetProperty(statistic).GetInt64());
                 }
             });
         }

@@ -27,8 +27,8 @@ internal static class CallCommands
 
             // An old node that does not know the method has answered as well.
             answer = answer.Result == CallResult.UnknownMethod ? answer with { Result = CallResult.Replied } : answer;
-            bool isWell = answer.Write(session.Output, $"answered in {Output.Describe(answer.RoundTrip)}");
-            exitCode = isWell ? exitCode : ToolExitCode.Failed;
+            bool succeeded = answer.Write(session.Output, $"answered in {Output.Describe(answer.RoundTrip)}");
+            exitCode = succeeded ? exitCode : ToolExitCode.Failed;
         }
 
         return exitCode;
@@ -57,14 +57,14 @@ internal static class CallCommands
             throw Session.UnknownGroup(group);
         }
 
-        bool isWell = true;
+        bool succeeded = true;
         bool isKnown = false;
         foreach (MemberRow[] some in members.Chunk(CallsAtATime))
         {
             await Task.WhenAll(some.Select(CallAsync));
         }
 
-        return isWell ? ToolExitCode.Ok
+        return succeeded ? ToolExitCode.Ok
             : isKnown ? ToolExitCode.Failed
             : ToolExitCode.Usage;
 
@@ -73,7 +73,7 @@ internal static class CallCommands
             MemberAnswer answer = await session.CallAsync(member, group, method, argument, cancellationToken);
             lock (session)
             {
-                isWell &= answer.Write(session.Output);
+                succeeded &= answer.Write(session.Output);
                 isKnown |= answer.IsKnown;
             }
         }

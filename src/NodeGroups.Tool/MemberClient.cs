@@ -17,7 +17,7 @@ internal sealed class MemberClient : IAsyncDisposable
     /// The extra time to wait for a reply, so that the member can report a timeout. It also limits the wait for the
     /// connection to close.
     /// </summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_graceTimeout = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<CallReply>> _waiting = new();
     private readonly SemaphoreSlim _writing = new(1);
@@ -90,7 +90,7 @@ internal sealed class MemberClient : IAsyncDisposable
         {
             GroupName name = group.Length == 0 ? default : new GroupName(group);
             await WriteAsync(new CallRequest(id, name, method, timeout, trace, argument));
-            await Task.WhenAny(waiter.Task, _reading).WaitAsync(timeout + s_patience, cancellationToken);
+            await Task.WhenAny(waiter.Task, _reading).WaitAsync(timeout + s_graceTimeout, cancellationToken);
             return waiter.Task.IsCompleted
                 ? await waiter.Task
                 : throw new IOException("The connection ended.");
@@ -120,7 +120,7 @@ internal sealed class MemberClient : IAsyncDisposable
         {
             await _stream.WriteAsync(new byte[sizeof(uint)]);
             _socket.Shutdown(SocketShutdown.Send);
-            await _reading.WaitAsync(s_patience);
+            await _reading.WaitAsync(s_graceTimeout);
         }
         catch (Exception exception) when (exception is IOException or SocketException or TimeoutException)
         {
@@ -142,15 +142,15 @@ internal sealed class MemberClient : IAsyncDisposable
         {
             IPAddress[] found = await context.Resolver
                 .FindAsync(address.Host, context.Limits.DialTimeout, limit.Token);
-            socket = await AddressRace.RunAsync(
+            socket = await ParallelConnect.RunAsync(
                 found,
                 (ip, cancelled) => TcpSockets.ConnectAsync(new IPEndPoint(ip, address.Port), cancelled),
                 context.TimeProvider,
                 limit.Token);
             UpgradedStream upgraded = await upgrade.UpgradeAsync(socket, true, limit.Token);
             IPAddress remote = ((IPEndPoint)socket.RemoteEndPoint!).Address;
-            Introduction member = await new Handshake(context, context.Listen)
-                .DialAsync(upgraded, remote, default, isQuestion: false, limit.Token);
+            HandshakeResult member = await new Handshake(context, context.Listen)
+                .DialAsync(upgraded, remote, default, isIdentityQuery: false, limit.Token);
             return new MemberClient(socket, upgraded.Stream, member.Peer);
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)

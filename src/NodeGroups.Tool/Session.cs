@@ -16,7 +16,7 @@ namespace NodeGroups.Tool;
 internal sealed class Session(MemberClient client, Arguments arguments, Output output) : IAsyncDisposable
 {
     /// <summary>How much longer a forwarded call may take, so that the queried node can report a time-out.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_graceTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly byte[] s_nothing = "{}"u8.ToArray();
 
@@ -104,7 +104,7 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
             """);
         using JsonDocument reply =
             await QueryAsync(
-                "nodegroups.forward.call", request, timeout + s_patience, cancellationToken, TraceOf(method));
+                "nodegroups.forward.call", request, timeout + s_graceTimeout, cancellationToken, TraceOf(method));
         JsonElement answer = reply.RootElement;
         return CreateAnswer(
             (CallResult)answer.GetProperty("result").GetInt32(),

@@ -83,7 +83,7 @@ internal static class ToolProgram
             return ToolExitCode.Defect;
         }
 
-        ToolException? Explain(Exception exception) => Problems.Explain(exception, address);
+        ToolException? Explain(Exception exception) => FailureExplanations.Explain(exception, address);
     }
 
     private static Func<Session, CancellationToken, Task<int>> Find(string command) => command switch

@@ -7,7 +7,7 @@ namespace NodeGroups.Tool;
 internal static class ValueCommands
 {
     /// <summary>How long a member waits for the acknowledgement of a write before it replies.</summary>
-    private static readonly TimeSpan s_confirmation = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_ackTimeout = TimeSpan.FromSeconds(2);
 
     public static Task<int> RunAsync(Session session, CancellationToken cancellationToken)
     {
@@ -140,7 +140,7 @@ internal static class ValueCommands
         }
 
         JsonElement reply = await session.CallValuesAsync(
-            "nodegroups.values.write", WriteEdit, session.Arguments.Timeout + s_confirmation, cancellationToken);
+            "nodegroups.values.write", WriteEdit, session.Arguments.Timeout + s_ackTimeout, cancellationToken);
 
         // Nodes of 0.1.1443 or older report no effect, and only a problem of their own application.
         bool hasEffect = reply.TryGetProperty("setting", out JsonElement effect);
@@ -155,8 +155,8 @@ internal static class ValueCommands
             output.Line(value is not null ? $"Set {what}."
                 : Is("hadValue") ? $"Removed {what}."
                 : $"Removed {what}, which had no value.");
-            output.Line($"Copied: {Tell("isCopied", "canBeCopied", "no other member in view keeps values")}");
-            output.Line($"Stored: {Tell("isStored", "canBeStored", "no member has a data folder")}");
+            output.Line($"Copied: {DescribeAck("isCopied", "canBeCopied", "no other member in view keeps values")}");
+            output.Line($"Stored: {DescribeAck("isStored", "canBeStored", "no member has a data folder")}");
             if (!Is("isComplete"))
             {
                 output.Line(
@@ -191,8 +191,8 @@ internal static class ValueCommands
 
         bool Is(string property) => reply.GetProperty(property).GetBoolean();
 
-        string Tell(string confirmed, string possible, string obstacle) =>
-            Is(confirmed) ? "yes" : Is(possible) ? "not acknowledged" : $"no ({obstacle})";
+        string DescribeAck(string acknowledged, string possible, string obstacle) =>
+            Is(acknowledged) ? "yes" : Is(possible) ? "not acknowledged" : $"no ({obstacle})";
 
         void WriteEdit(Utf8JsonWriter json)
         {

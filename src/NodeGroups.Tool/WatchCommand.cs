@@ -19,12 +19,12 @@ internal sealed class WatchCommand(
 {
     private const int ChangesAtStart = 10;
 
-    private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_pollInterval = TimeSpan.FromSeconds(1);
 
     private string _reporter = string.Empty;
     private string _address = string.Empty;
     private long _last;
-    private DateTime _newsAt;
+    private DateTime _updatedAt;
 
     /// <summary>Runs until it is cancelled, or its output has no reader.</summary>
     /// <exception cref="ToolException">The first attempt failed, or the member refuses.</exception>
@@ -44,7 +44,7 @@ internal sealed class WatchCommand(
                     }
 
                     isSilent = false;
-                    await Task.Delay(s_pause, cancellationToken);
+                    await Task.Delay(s_pollInterval, cancellationToken);
                 }
 
                 break;
@@ -54,16 +54,16 @@ internal sealed class WatchCommand(
                 break;
             }
             catch (Exception exception)
-                when (_newsAt != default && explain(exception) is { ExitCode: ToolExitCode.Unreachable } problem)
+                when (_updatedAt != default && explain(exception) is { ExitCode: ToolExitCode.Unreachable } problem)
             {
                 if (!isSilent)
                 {
-                    errors.Error($"No updates since {_newsAt:HH:mm:ss}. {problem.Message} Retrying.");
+                    errors.Error($"No updates since {_updatedAt:HH:mm:ss}. {problem.Message} Retrying.");
                     isSilent = true;
                 }
             }
 
-            await Task.Delay(s_pause, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(s_pollInterval, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return ToolExitCode.Ok;
@@ -82,8 +82,8 @@ internal sealed class WatchCommand(
 
         Change[] changes = [.. report.GetProperty("changes").EnumerateArray().Reverse()
             .Select(change => new Change(change, now))];
-        foreach (Change change in _newsAt == default ? changes.TakeLast(ChangesAtStart)
-            : changes.Where(change => reporter == _reporter ? change.Number > _last : change.At > _newsAt))
+        foreach (Change change in _updatedAt == default ? changes.TakeLast(ChangesAtStart)
+            : changes.Where(change => reporter == _reporter ? change.Number > _last : change.At > _updatedAt))
         {
             if (output.IsJson)
             {
@@ -96,7 +96,7 @@ internal sealed class WatchCommand(
         }
 
         (_reporter, _address) = (reporter, address);
-        (_last, _newsAt) = (changes.Length > 0 ? changes[^1].Number : 0, now);
+        (_last, _updatedAt) = (changes.Length > 0 ? changes[^1].Number : 0, now);
     }
 
     private readonly struct Change(JsonElement json, DateTime now)

@@ -10,7 +10,7 @@ internal sealed class FusionWrapperTests
     [Test]
     public void Key_should_be_listed_until_its_last_entry_has_ended()
     {
-        using ListedMemory memory = new(new MemoryCache(new MemoryCacheOptions()));
+        using KeyTrackingMemoryCache memory = new(new MemoryCache(new MemoryCacheOptions()));
         using ICacheEntry replaced = memory.CreateEntry("tea");
         using ICacheEntry latest = memory.CreateEntry("tea");
 
@@ -27,7 +27,7 @@ internal sealed class FusionWrapperTests
     [Test]
     public void Lock_that_was_not_acquired_should_not_seem_to_be_held()
     {
-        using FillWatch watch = new(new TakenLocks());
+        using FillDetector watch = new(new TakenLocks());
 
         Assert.That(watch.AcquireLock("cache", "instance", "read", "tea", TimeSpan.Zero, null, CancellationToken.None), Is.Null);
     }

@@ -13,7 +13,7 @@ internal sealed class RecentFillsTests
         fills.Add("tea", write);
         write.End(now: 20);
 
-        return fills.TakeOvertaken("tea", changed) == write;
+        return fills.TakeStale("tea", changed) == write;
     }
 
     [TestCase(1500, ExpectedResult = true)]
@@ -26,7 +26,7 @@ internal sealed class RecentFillsTests
             fills.Add($"{i}", new FillWrite(factoryStarted: 10, "old"u8));
         }
 
-        return fills.TakeOvertaken("0", changed: 15) is not null;
+        return fills.TakeStale("0", changed: 15) is not null;
     }
 
     [Test]

@@ -98,7 +98,7 @@ internal sealed class BadInputTests
         await using Node other = await Node.StartAsync(new NodeOptions { Seeds = { farm[0].Node.Address } });
         await using INodeChannel channel =
             await other.OpenChannelAsync(HubChannel.NameFor(typeof(ChatHub).ToString()), new Deaf());
-        byte[] whole = NoteWriter.Write(new Delivery(0, [RouteKey.All], [], [new("json", "{}\x1e"u8.ToArray())]));
+        byte[] whole = HubPacketWriter.Write(new Delivery(0, [RouteKey.All], [], [new("json", "{}\x1e"u8.ToArray())]));
 
         foreach (byte[] note in (byte[][])[[], [99], whole[..^1], whole])
         {

@@ -8,7 +8,7 @@ internal sealed class NoteFormatTests
     private static readonly SerializedMessage[] s_payloads = [new("j", new byte[] { 0xAB })];
     private static readonly RouteKey s_key = RouteKey.Group("é");
 
-    private static readonly (Note Note, string Hex)[] s_goldens =
+    private static readonly (HubPacket Note, string Hex)[] s_goldens =
     [
         (new Delivery(300, [s_key], ["c"], s_payloads), "01 AC02 01 0201E901 01 0163 01 016A 01AB"),
         (new Mute(s_key, 5), "02 0201E901 05"),
@@ -26,30 +26,30 @@ internal sealed class NoteFormatTests
     [Test]
     public void Notes_should_keep_their_bytes_and_ignore_later_fields()
     {
-        foreach ((Note note, string hex) in s_goldens)
+        foreach ((HubPacket note, string hex) in s_goldens)
         {
             byte[] bytes = Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal));
 
-            Assert.That(NoteWriter.Write(note), Is.EqualTo(bytes), hex);
-            Assert.That(NoteWriter.Write(NoteReader.Read([.. bytes, 1, 2])!), Is.EqualTo(bytes), hex);
+            Assert.That(HubPacketWriter.Write(note), Is.EqualTo(bytes), hex);
+            Assert.That(HubPacketWriter.Write(HubPacketReader.Read([.. bytes, 1, 2])!), Is.EqualTo(bytes), hex);
         }
     }
 
     [Test]
     public void Reader_should_refuse_every_cut_note_and_throw_for_no_changed_byte()
     {
-        foreach (byte[] bytes in s_goldens.Select(static golden => NoteWriter.Write(golden.Note)))
+        foreach (byte[] bytes in s_goldens.Select(static golden => HubPacketWriter.Write(golden.Note)))
         {
             for (int i = 0; i < bytes.Length; i++)
             {
-                Assert.That(NoteReader.Read(bytes.AsSpan(0, i)), Is.Null);
+                Assert.That(HubPacketReader.Read(bytes.AsSpan(0, i)), Is.Null);
                 byte[] changed = [.. bytes, .. Enumerable.Repeat((byte)0xFF, 10)];
                 for (int value = 0; value < 256; value++)
                 {
                     changed[i] = (byte)value;
-                    if (NoteReader.Read(changed) is { } note)
+                    if (HubPacketReader.Read(changed) is { } note)
                     {
-                        Assert.That(NoteWriter.Write(note), Has.Length.AtMost(changed.Length));
+                        Assert.That(HubPacketWriter.Write(note), Has.Length.AtMost(changed.Length));
                     }
                 }
             }

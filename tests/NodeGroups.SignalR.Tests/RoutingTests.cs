@@ -60,8 +60,8 @@ internal sealed class RoutingTests
         mutes.Add(servers[1], new Mute(red, Stamp: 0));
         mutes.Add(servers[1], new Mute(blue, Stamp: 60_000));
 
-        Assert.That(States([red], now: 1999), Is.EqualTo([MuteState.Holds, MuteState.Holds]));
-        Assert.That(States([red, blue], now: 1999), Is.EqualTo([MuteState.Holds, MuteState.None]));
+        Assert.That(States([red], now: 1999), Is.EqualTo([MuteState.Active, MuteState.Active]));
+        Assert.That(States([red, blue], now: 1999), Is.EqualTo([MuteState.Active, MuteState.None]));
         Assert.That(States([red], now: 2000), Is.EqualTo([MuteState.Expired, MuteState.Expired]));
 
         MuteState[] States(RouteKey[] keys, long now) =>
@@ -74,7 +74,7 @@ internal sealed class RoutingTests
         FakeTimeProvider time = new();
         ReceivedMutes mutes = new(time);
         ConnectionTable table = new();
-        LocalConnection staying = new(new StandIn("staying"), channel: null!, report: null!, TimeProvider.System);
+        LocalConnection staying = new(new StandIn("staying"), channel: null!, diagnostics: null!, TimeProvider.System);
         table.Add(staying);
 
         WeakReference[] names = UseNames(table, staying, mutes);
@@ -92,7 +92,7 @@ internal sealed class RoutingTests
     private static WeakReference[] UseNames(ConnectionTable table, LocalConnection staying, ReceivedMutes mutes)
     {
         RouteKey[] keys = [.. Enumerable.Range(0, 1000).Select(static i => RouteKey.Group($"group-{i}"))];
-        LocalConnection leaving = new(new StandIn("leaving"), channel: null!, report: null!, TimeProvider.System);
+        LocalConnection leaving = new(new StandIn("leaving"), channel: null!, diagnostics: null!, TimeProvider.System);
         table.Add(leaving, keys);
         Array.ForEach(keys, key => table.Join(staying, key));
         Array.ForEach(keys, key => mutes.Add(Member(1), new Mute(key, Stamp: 0)));

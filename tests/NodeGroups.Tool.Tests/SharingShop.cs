@@ -72,7 +72,7 @@ internal sealed class SharingShop(IHost host) : IAsyncDisposable
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
             base.CreateTimer(
-                callback, state, dueTime == SettingInquiry.StepTimeout ? TimeSpan.FromSeconds(20) : dueTime, period);
+                callback, state, dueTime == SettingPreview.StepTimeout ? TimeSpan.FromSeconds(20) : dueTime, period);
     }
 
     internal sealed class Limits

@@ -11,7 +11,7 @@ internal sealed class SlowMemberReportTests
     public async Task Status_should_name_a_slow_member_and_still_succeed()
     {
         await using ToolCluster cluster = await ToolCluster.StartAsync(2);
-        cluster[0].Runtime.Post(new Report(new Peer(cluster[1].Id, cluster[1].Address)), ReadTime.Now);
+        cluster[0].Runtime.Post(new Report(new Peer(cluster[1].Id, cluster[1].Address)), ReadScheduling.Now);
         cluster[0].Runtime.CatchUp();
 
         ToolRun run = await ToolRun.OfAsync(cluster[0], "status");
@@ -42,7 +42,7 @@ internal sealed class SlowMemberReportTests
     {
         public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
         {
-            machine.Pace = default;
+            machine.Lag = default;
             machine.Receive(from, SlownessReport.Message, now, effects);
         }
     }

@@ -18,7 +18,7 @@ internal sealed class WorkReportTests
 
     private sealed record Work(GroupName Group, bool KeepsFailing) : IOwnedWork
     {
-        public int CountWorking() => 0;
+        public int CountRunningKeys() => 0;
 
         public Task StopAsync() => Task.CompletedTask;
     }

@@ -21,7 +21,7 @@ internal sealed class CacheCleaner(CacheStarter starter) : INodeGroupsCacheClean
     private async Task<long> RemoveAsync(string prefix, CancellationToken cancellationToken)
     {
         CacheReplica replica = await starter.Replica.WaitAsync(cancellationToken).ConfigureAwait(false);
-        CacheSurvey survey = await new CacheInquiry(replica.Node, starter.Name).ClearAsync(prefix, cancellationToken).ConfigureAwait(false);
+        CacheSurvey survey = await new CacheSurveyor(replica.Node, starter.Name).ClearAsync(prefix, cancellationToken).ConfigureAwait(false);
         string[] problems =
             [.. survey.Instances.Where(static one => one.Problem is not null).Select(static one => $"{one.Name} at {one.Address} {one.Problem}")];
         return problems.Length == 0

@@ -24,7 +24,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     /// <summary>Gets whether other instances find this one slow, and do not wait for it.</summary>
     public bool IsLeftBehind => Volatile.Read(ref _isLeftBehind);
 
-    public void Publish(Meter meter, string node, Func<CacheFigures> read)
+    public void Publish(Meter meter, string node, Func<CacheStatistics> read)
     {
         KeyValuePair<string, object?> tag = new(NodeGroupsTelemetry.NodeTag, node);
         meter.CreateObservableGauge(
@@ -50,7 +50,7 @@ internal sealed partial class CacheDiagnostics(ILogger logger)
     {
         if (total > Interlocked.Exchange(ref _evictions, total))
         {
-            _fullUntil = now + CacheLimits.Warning;
+            _fullUntil = now + CacheLimits.WarningDuration;
             if (!_isFull)
             {
                 LogFull(logger);

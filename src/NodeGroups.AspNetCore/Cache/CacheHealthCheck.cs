@@ -9,13 +9,13 @@ namespace NodeGroups.Caching;
 internal sealed class CacheHealthCheck(CacheStarter starter) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(Check(starter.Figures));
+        Task.FromResult(Check(starter.Statistics));
 
-    private HealthCheckResult Check(CacheFigures figures)
+    private HealthCheckResult Check(CacheStatistics statistics)
     {
-        if (figures.IsServing)
+        if (statistics.IsServing)
         {
-            return HealthCheckResult.Healthy(FindWarning(figures));
+            return HealthCheckResult.Healthy(FindWarning(statistics));
         }
 
         return HealthCheckResult.Degraded(starter.Diagnostics.IsLeftBehind
@@ -23,13 +23,13 @@ internal sealed class CacheHealthCheck(CacheStarter starter) : IHealthCheck
             : "The distributed cache has not caught up with the other instances.");
     }
 
-    private string? FindWarning(CacheFigures figures)
+    private string? FindWarning(CacheStatistics statistics)
     {
         if (starter.Diagnostics.IsFull)
         {
             return "The distributed cache is full, and is evicting entries.";
         }
 
-        return figures.IsCopyIncomplete ? "This instance's copy of the distributed cache is incomplete." : null;
+        return statistics.IsCopyIncomplete ? "This instance's copy of the distributed cache is incomplete." : null;
     }
 }

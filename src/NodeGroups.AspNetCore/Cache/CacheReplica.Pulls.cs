@@ -7,7 +7,7 @@ internal sealed partial class CacheReplica
 {
     private async ValueTask<Page> AnswerAsync(Pull pull, CallContext call, CancellationToken cancellationToken)
     {
-        CachePeer? asker = null;
+        CachePeer? requester = null;
         while (true)
         {
             Task change;
@@ -18,9 +18,9 @@ internal sealed partial class CacheReplica
                     throw new CallRefusedException(CallResult.Stopping, "The cache has stopped.");
                 }
 
-                Page? page = asker is null
-                    ? _machine.OnPull(new Peer(call.Caller, call.CallerAddress), pull, Uptime, out asker)
-                    : _machine.TryAnswer(asker, pull, Uptime);
+                Page? page = requester is null
+                    ? _machine.OnPull(new Peer(call.Caller, call.CallerAddress), pull, Uptime, out requester)
+                    : _machine.TryAnswer(requester, pull, Uptime);
                 if (page is not null)
                 {
                     return page;
@@ -81,7 +81,7 @@ internal sealed partial class CacheReplica
 
     private void EndPull(OpenPull pull, PullOutcome outcome)
     {
-        bool isRunningBehindCut;
+        bool isPartitioned;
         lock (_lock)
         {
             if (_isClosed)
@@ -89,11 +89,11 @@ internal sealed partial class CacheReplica
                 return;
             }
 
-            isRunningBehindCut = pull.FindsRunningBehindCut(outcome);
+            isPartitioned = pull.ShowsPartitionFromRunningPeer(outcome);
             _machine.OnPullEnded(pull, outcome, Uptime);
         }
 
-        if (isRunningBehindCut)
+        if (isPartitioned)
         {
             _diagnostics.OnLateAnswer(pull.Peer.Node.Address, Uptime);
         }

@@ -11,9 +11,9 @@ internal sealed partial class CacheReplica
     /// <param name="warns">Whether to log that none has.</param>
     public async Task HandOverAsync(TimeSpan limit, bool warns = true)
     {
-        CacheHandOver handOver = StartHandOver(isHeir: null);
+        CacheHandOver handOver = StartHandOver(isSuccessor: null);
         int lost = 0;
-        await WaitForHeirAsync(IsOver, limit).ConfigureAwait(false);
+        await WaitForSuccessorAsync(IsOver, limit).ConfigureAwait(false);
         if (lost > 0 && warns)
         {
             _diagnostics.OnNotHandedOver(lost);
@@ -21,7 +21,7 @@ internal sealed partial class CacheReplica
 
         bool IsOver()
         {
-            lost = handOver.Unconfirmed;
+            lost = handOver.UnackedEntries;
             return handOver.IsOver(Uptime);
         }
     }
@@ -45,14 +45,14 @@ internal sealed partial class CacheReplica
 
     /// <summary>Closes the cache as soon as a successor acknowledges all entries, atomically, so that no write
     /// follows.</summary>
-    /// <param name="isHeir">Selects the possible successors; null for all that are not shutting down.</param>
+    /// <param name="isSuccessor">Selects the possible successors; null for all that are not shutting down.</param>
     /// <param name="limit">The longest wait.</param>
     /// <returns>False if no successor acknowledged them.</returns>
-    public async Task<bool> TryCloseWithHeirAsync(Func<NodeId, bool>? isHeir, TimeSpan limit)
+    public async Task<bool> TryCloseWithSuccessorAsync(Func<NodeId, bool>? isSuccessor, TimeSpan limit)
     {
-        CacheHandOver handOver = StartHandOver(isHeir);
+        CacheHandOver handOver = StartHandOver(isSuccessor);
         bool isTaken = false;
-        await WaitForHeirAsync(IsOver, limit).ConfigureAwait(false);
+        await WaitForSuccessorAsync(IsOver, limit).ConfigureAwait(false);
         return isTaken;
 
         bool IsOver()
@@ -72,7 +72,7 @@ internal sealed partial class CacheReplica
     public async Task<IEnumerable<EntryPart>?> TryCloseAloneAsync()
     {
         IEnumerable<EntryPart>? entries = null;
-        await WaitForHeirAsync(TryClose, TimeSpan.Zero).ConfigureAwait(false);
+        await WaitForSuccessorAsync(TryClose, TimeSpan.Zero).ConfigureAwait(false);
         return entries;
 
         bool TryClose()
@@ -87,16 +87,16 @@ internal sealed partial class CacheReplica
         }
     }
 
-    private CacheHandOver StartHandOver(Func<NodeId, bool>? isHeir)
+    private CacheHandOver StartHandOver(Func<NodeId, bool>? isSuccessor)
     {
         lock (_lock)
         {
-            return _machine.StartHandOver(Uptime, isHeir);
+            return _machine.StartHandOver(Uptime, isSuccessor);
         }
     }
 
-    private Task<bool> WaitForHeirAsync(Func<bool> isOver, TimeSpan limit) =>
-        WaitUntilAsync(() => isOver() || _isClosed, TimeSpan.Max(limit, CacheLimits.HandOver), CancellationToken.None);
+    private Task<bool> WaitForSuccessorAsync(Func<bool> isOver, TimeSpan limit) =>
+        WaitUntilAsync(() => isOver() || _isClosed, TimeSpan.Max(limit, CacheLimits.HandOverTimeout), CancellationToken.None);
 
     private void Close()
     {

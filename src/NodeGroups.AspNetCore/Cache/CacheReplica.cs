@@ -16,14 +16,14 @@ internal sealed partial class CacheReplica : ICacheHost
 
     /// <summary>Not the application's clock, which a test may stop or move by hours.</summary>
     private readonly TimeProvider _clock;
-    private readonly Promptness _promptness;
+    private readonly ProcessLagMonitor _lagMonitor;
     private readonly long _started;
     private readonly GuardedTimer _ticks;
     private readonly CacheMachine _machine;
     private readonly PullCaller _caller;
-    private readonly Signal _callers = new();
-    private readonly Signal _heldPulls = new();
-    private readonly Signal _pullers = new();
+    private readonly AsyncSignal _callers = new();
+    private readonly AsyncSignal _heldPulls = new();
+    private readonly AsyncSignal _pullers = new();
     private TimeSpan _tickedAt;
     private long _lateChanges;
     private bool _isClosed;
@@ -35,7 +35,7 @@ internal sealed partial class CacheReplica : ICacheHost
         _node = node;
         _diagnostics = diagnostics;
         _clock = node.Runtime.Platform.Clock;
-        _promptness = node.Runtime.Platform.Promptness;
+        _lagMonitor = node.Runtime.Platform.LagMonitor;
         _started = _clock.GetTimestamp();
         int pageBytes = Math.Min(CacheLimits.PageBytes, node.Options.Transport.FrameBytes / 2);
         _machine = new CacheMachine(node.Id, options.BytesLimit, pageBytes, this, saved);
@@ -46,21 +46,21 @@ internal sealed partial class CacheReplica : ICacheHost
             // The handler is registered before the first pull, so that of two instances that start together, one finds
             // the other.
             LibraryHandlers.Add(node.Dispatcher.Handlers, method, AnswerAsync, node.MembersAndTools);
-            _ticks = new GuardedTimer(_clock, node.Loops, _ => Tick(), null, CacheLimits.Tick, CacheLimits.Tick);
+            _ticks = new GuardedTimer(_clock, node.Loops, _ => Tick(), null, CacheLimits.TickInterval, CacheLimits.TickInterval);
             Tick();
         }
 
         node.Runtime.Stopped.Register(Close);
     }
 
-    public CacheFigures Figures
+    public CacheStatistics Statistics
     {
         get
         {
             lock (_lock)
             {
-                CacheFigures figures = _machine.GetFigures(Uptime);
-                return figures with { IsServing = figures.IsServing && !_isClosed };
+                CacheStatistics statistics = _machine.GetStatistics(Uptime);
+                return statistics with { IsServing = statistics.IsServing && !_isClosed };
             }
         }
     }
@@ -80,7 +80,7 @@ internal sealed partial class CacheReplica : ICacheHost
 
     GroupView ICacheHost.View => _node.Groups.Running.View;
 
-    OwnPace ICacheHost.Pace => _promptness.Pace;
+    ProcessLag ICacheHost.Lag => _lagMonitor.Lag;
 
     private TimeSpan Uptime => _clock.GetElapsedTime(_started);
 
@@ -98,7 +98,7 @@ internal sealed partial class CacheReplica : ICacheHost
     /// <returns>A task that completes when the write is acknowledged; null if nothing was written.</returns>
     public Task? TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket)
     {
-        WriteCaller caller = new();
+        WriteWaiter caller = new();
         lock (_lock)
         {
             ThrowIfClosed();
@@ -109,7 +109,7 @@ internal sealed partial class CacheReplica : ICacheHost
     /// <inheritdoc cref="CacheMachine.TryRemoveNext"/>
     public (RemovedEntries Removed, Task Confirmed)? TryRemoveNext(string prefix, long position, long ticket)
     {
-        WriteCaller caller = new();
+        WriteWaiter caller = new();
         lock (_lock)
         {
             ThrowIfClosed();
@@ -130,7 +130,7 @@ internal sealed partial class CacheReplica : ICacheHost
 
         return await WaitUntilAsync(TryAdmit, limit, cancellationToken).ConfigureAwait(false)
             ? ticket
-            : throw WriteCaller.CreateException(WriteResult.NotCaughtUp);
+            : throw WriteWaiter.CreateException(WriteResult.NotCaughtUp);
 
         bool TryAdmit()
         {
@@ -154,13 +154,13 @@ internal sealed partial class CacheReplica : ICacheHost
     {
         if (_isClosed)
         {
-            throw WriteCaller.CreateException(WriteResult.Stopped);
+            throw WriteWaiter.CreateException(WriteResult.Stopped);
         }
     }
 
     private void Tick()
     {
-        CacheFigures figures;
+        CacheStatistics statistics;
         bool isLeftBehind;
         lock (_lock)
         {
@@ -170,27 +170,27 @@ internal sealed partial class CacheReplica : ICacheHost
             }
 
             TimeSpan now = Uptime;
-            _promptness.Check(now - _tickedAt - CacheLimits.Tick);
+            _lagMonitor.Check(now - _tickedAt - CacheLimits.TickInterval);
             _tickedAt = now;
             _caller.OnTick(now);
             _machine.Tick(now);
-            figures = _machine.GetFigures(now);
+            statistics = _machine.GetStatistics(now);
             isLeftBehind = _machine.IsLeftBehind || (_diagnostics.IsLeftBehind && !_machine.HasCaughtUp);
         }
 
-        if (Interlocked.Exchange(ref _lateChanges, figures.LateChanges) != figures.LateChanges)
+        if (Interlocked.Exchange(ref _lateChanges, statistics.LateChanges) != statistics.LateChanges)
         {
-            _node.Loops.StartOnce("reporting late changes", () => _node.Node.Local.GossipAsync(LateChanges.Topic, default).AsTask());
+            _node.Loops.StartOnce("reporting late changes", () => _node.Node.Local.GossipAsync(StaleReadSignal.Topic, default).AsTask());
         }
 
         _diagnostics.OnStanding(isLeftBehind);
-        _diagnostics.OnEvictions(figures.Evictions, Uptime);
-        if (figures.IsCopyIncomplete)
+        _diagnostics.OnEvictions(statistics.Evictions, Uptime);
+        if (statistics.IsCopyIncomplete)
         {
-            _diagnostics.OnIncompleteCopy(figures.Entries);
+            _diagnostics.OnIncompleteCopy(statistics.Entries);
         }
 
-        if (figures.HasForgottenTags)
+        if (statistics.HasForgottenTags)
         {
             _diagnostics.OnTagsForgotten();
         }

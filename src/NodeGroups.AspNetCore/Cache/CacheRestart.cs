@@ -20,7 +20,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
     private volatile string? _obstacle;
     private int _readEntries;
 
-    private LossFinder Loss => field ??= new LossFinder(files, _instances);
+    private SavedEntriesLossCheck Loss => field ??= new SavedEntriesLossCheck(files, _instances);
 
     /// <summary>Creates the cache, and waits for its first copy. No saved entries are left afterwards.</summary>
     /// <param name="create">Creates the cache, given the saved entries or null.</param>
@@ -30,7 +30,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         CacheReplica replica;
         try
         {
-            replica = await TryEnterInTurnAsync(create).ConfigureAwait(false) ?? (_replica = create(null));
+            replica = await TryEnterWithLockAsync(create).ConfigureAwait(false) ?? (_replica = create(null));
         }
         finally
         {
@@ -89,11 +89,11 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
     }
 
     /// <returns>The cache; null if the folder or another instance has prevented that.</returns>
-    private async Task<CacheReplica?> TryEnterInTurnAsync(Func<Stack<CacheEntry>?, CacheReplica> create)
+    private async Task<CacheReplica?> TryEnterWithLockAsync(Func<Stack<CacheEntry>?, CacheReplica> create)
     {
         try
         {
-            using IDisposable turn = await _instances.TakeTurnAsync(CacheLimits.Turn, node.ThrowIfStopping).ConfigureAwait(false);
+            using IDisposable folderLock = await _instances.LockFolderAsync(CacheLimits.FolderLockTimeout, node.ThrowIfStopping).ConfigureAwait(false);
             await _instances.CheckLocksAsync().ConfigureAwait(false);
             Stack<CacheEntry>? saved = await EnterAsync().ConfigureAwait(false);
             _replica = create(saved);
@@ -106,7 +106,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
 
             return _replica;
         }
-        catch (Exception exception) when (BoundedDisk.IsProblem(exception) && _replica is null)
+        catch (Exception exception) when (DiskTimeouts.IsProblem(exception) && _replica is null)
         {
             _obstacle = exception.Message;
             node.ThrowIfStopping();
@@ -127,7 +127,7 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         string[] found = await _instances.ListAsync().ConfigureAwait(false);
         Loss.Found = found;
         Stack<CacheEntry>? saved = null;
-        if (!Array.Exists(found, InstanceFiles.IsOfInstance) && found.Contains(files.Receipt))
+        if (!Array.Exists(found, InstanceFiles.IsOfInstance) && found.Contains(files.SavedMarker))
         {
             Loss.WereSaved = await files.AreSealedAsync().ConfigureAwait(false);
             saved = Loss.WereSaved ? await TryReadAsync().ConfigureAwait(false) : null;
@@ -162,13 +162,13 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
     {
         TimeProvider clock = node.Runtime.Platform.Clock;
         long since = clock.GetTimestamp();
-        using IDisposable turn = await _instances.TakeTurnAsync(limit > CacheLimits.HandOver ? limit : CacheLimits.HandOver).ConfigureAwait(false);
+        using IDisposable folderLock = await _instances.LockFolderAsync(limit > CacheLimits.HandOverTimeout ? limit : CacheLimits.HandOverTimeout).ConfigureAwait(false);
         string[] all = Array.FindAll(await _instances.ListAsync().ConfigureAwait(false), InstanceFiles.IsOfInstance);
         HashSet<string> others = [.. all.Where(path => path != _instances.Own)];
 
         // An instance with a file keeps what it acknowledges until it gets the lock, even if it is shutting down.
-        Func<NodeId, bool>? isHeir = others.Count > 0 ? instance => others.Contains(_instances.PathOf(instance)) : null;
-        if (await replica.TryCloseWithHeirAsync(isHeir, limit - clock.GetElapsedTime(since)).ConfigureAwait(false))
+        Func<NodeId, bool>? isSuccessor = others.Count > 0 ? instance => others.Contains(_instances.PathOf(instance)) : null;
+        if (await replica.TryCloseWithSuccessorAsync(isSuccessor, limit - clock.GetElapsedTime(since)).ConfigureAwait(false))
         {
             await _instances.DeleteOwnAsync().ConfigureAwait(false);
             return SaveOutcome.HandedOver;

@@ -21,7 +21,7 @@ internal sealed class CacheShutdownTime(IServiceProvider services)
     private volatile bool _isStopping;
 
     /// <summary>Gets what is left of the cache's share, which may be negative.</summary>
-    public TimeSpan Left
+    public TimeSpan Remaining
     {
         get
         {

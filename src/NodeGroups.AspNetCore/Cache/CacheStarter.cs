@@ -15,8 +15,8 @@ namespace NodeGroups.Caching;
 internal sealed class CacheStarter : NodeLifecycleService
 {
     /// <summary>The longest wait for the store of the key ring at startup. It is shorter than
-    /// <see cref="CacheLimits.Turn"/>, or the next instance would start without the entries.</summary>
-    private static readonly TimeSpan s_keyRingOutage = TimeSpan.FromSeconds(20);
+    /// <see cref="CacheLimits.FolderLockTimeout"/>, or the next instance would start without the entries.</summary>
+    private static readonly TimeSpan s_keyRingTimeout = TimeSpan.FromSeconds(20);
 
     private readonly IServiceProvider _services;
     private readonly NodeGroupsCacheOptions _options;
@@ -50,12 +50,12 @@ internal sealed class CacheStarter : NodeLifecycleService
     public Task<CacheReplica> Replica => _shared.Replica is { IsCompletedSuccessfully: true } started ? started : StartReplica();
 
     /// <summary>Gets the cache's state, without starting it.</summary>
-    public CacheFigures Figures => _shared.Replica is { IsCompletedSuccessfully: true } started ? started.Result.Figures : default;
+    public CacheStatistics Statistics => _shared.Replica is { IsCompletedSuccessfully: true } started ? started.Result.Statistics : default;
 
     /// <summary>Gets the starter of the service provider that started the cache.</summary>
     private CacheStarter First => _shared.Starter ?? this;
 
-    private TimeSpan TimeToHandOver => (_shared.HostTime ?? _shutdownTime).Left;
+    private TimeSpan TimeToHandOver => (_shared.HostTime ?? _shutdownTime).Remaining;
 
     /// <summary>Gets whether entries may reach a disk. A build that starts the application has no seeds folder.</summary>
     private bool KeepsOnDisk => _options.KeepOnDiskFor > TimeSpan.Zero && !BuildTimeStart.IsThisProcess;
@@ -149,7 +149,7 @@ internal sealed class CacheStarter : NodeLifecycleService
     {
         TimeSpan startup = _services.GetService<StartPlan>()?.FindStartupTimeout?.Invoke()
             ?? _services.GetRequiredService<IOptions<HostOptions>>().Value.StartupTimeout;
-        return startup < TimeSpan.Zero ? s_keyRingOutage : TimeSpan.Min(startup / 2, s_keyRingOutage);
+        return startup < TimeSpan.Zero ? s_keyRingTimeout : TimeSpan.Min(startup / 2, s_keyRingTimeout);
     }
 
     private CacheReplica CreateReplica(NodeContext node, Stack<CacheEntry>? saved)
@@ -157,7 +157,7 @@ internal sealed class CacheStarter : NodeLifecycleService
         _shared.HasCreatedReplica = true;
         CacheReplica replica = new(node, _options, Diagnostics, saved);
         CacheToolHandlers.Register(node, _options, replica, Diagnostics);
-        Diagnostics.Publish(_meters.Create(NodeGroupsTelemetry.SourceName), node.Name, () => replica.Figures);
+        Diagnostics.Publish(_meters.Create(NodeGroupsTelemetry.SourceName), node.Name, () => replica.Statistics);
         return replica;
     }
 

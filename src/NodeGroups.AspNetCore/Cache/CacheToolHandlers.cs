@@ -27,9 +27,9 @@ internal static class CacheToolHandlers
 
         CacheSize Describe(Nothing nothing)
         {
-            CacheFigures figures = replica.Figures;
+            CacheStatistics statistics = replica.Statistics;
             return new CacheSize(
-                figures.Entries, figures.Bytes, options.BytesLimit, figures.Evictions, figures.TagBytes, diagnostics.IsFull, figures.IsCopyIncomplete);
+                statistics.Entries, statistics.Bytes, options.BytesLimit, statistics.Evictions, statistics.TagBytes, diagnostics.IsFull, statistics.IsCopyIncomplete);
         }
     }
 
@@ -42,13 +42,13 @@ internal static class CacheToolHandlers
             long ticket = PeerRoster.NoTicket;
             while (true)
             {
-                if (replica.TryRemoveNext(request.Prefix, request.After, ticket) is var (removed, confirmed))
+                if (replica.TryRemoveNext(request.Prefix, request.After, ticket) is var (removed, acked))
                 {
-                    await confirmed.WaitAsync(cancellationToken).ConfigureAwait(false);
+                    await acked.WaitAsync(cancellationToken).ConfigureAwait(false);
                     return removed;
                 }
 
-                ticket = await replica.CatchUpAsync(CacheLimits.CallerWait, cancellationToken).ConfigureAwait(false);
+                ticket = await replica.CatchUpAsync(CacheLimits.CatchUpTimeout, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception exception) when (exception is TimeoutException or InvalidOperationException)

@@ -122,19 +122,19 @@ internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked)
     {
         token.ThrowIfCancellationRequested();
         CacheReplica replica = await starter.Replica.WaitAsync(token).ConfigureAwait(false);
-        Task? confirmed;
+        Task? acked;
         long ticket = PeerRoster.NoTicket;
-        while ((confirmed = replica.TryWrite(key, value, options, ticket)) is null)
+        while ((acked = replica.TryWrite(key, value, options, ticket)) is null)
         {
             ticket = await CatchUpAsync(replica, token).ConfigureAwait(false);
         }
 
-        await confirmed.WaitAsync(token).ConfigureAwait(false);
+        await acked.WaitAsync(token).ConfigureAwait(false);
     }
 
     private Task<long> CatchUpAsync(CacheReplica replica, CancellationToken token)
     {
         starter.Diagnostics.OnWait();
-        return replica.CatchUpAsync(CacheLimits.CallerWait, token);
+        return replica.CatchUpAsync(CacheLimits.CatchUpTimeout, token);
     }
 }

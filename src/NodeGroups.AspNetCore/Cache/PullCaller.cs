@@ -7,7 +7,7 @@ namespace NodeGroups.Caching;
 /// process lags. Thread-safe.</summary>
 internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method, CacheDiagnostics diagnostics)
 {
-    private readonly Promptness _promptness = node.Runtime.Platform.Promptness;
+    private readonly ProcessLagMonitor _lagMonitor = node.Runtime.Platform.LagMonitor;
     private readonly Lock _lock = new();
 
     /// <summary>The open pulls that have a longer time-out than usual.</summary>
@@ -16,10 +16,10 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
     public async ValueTask<PullOutcome> CallAsync(OpenPull pull)
     {
         // With the usual timeout, a lagging instance would mistake its own delay for a partition.
-        TimeSpan allowance = _promptness.Pace.Allowance;
-        if (allowance <= CacheLimits.Lease)
+        TimeSpan allowance = _lagMonitor.Lag.Allowance;
+        if (allowance <= CacheLimits.LeaseDuration)
         {
-            return await CallAsync(pull, CacheLimits.Lease, CancellationToken.None).ConfigureAwait(false);
+            return await CallAsync(pull, CacheLimits.LeaseDuration, CancellationToken.None).ConfigureAwait(false);
         }
 
         (OpenPull Pull, CancellationTokenSource Abandon) extended = (pull, new CancellationTokenSource());
@@ -30,7 +30,7 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
 
         try
         {
-            return await CallAsync(pull, TimeSpan.Min(allowance, CacheLimits.BacklogWait), extended.Abandon.Token).ConfigureAwait(false);
+            return await CallAsync(pull, TimeSpan.Min(allowance, CacheLimits.BacklogTimeout), extended.Abandon.Token).ConfigureAwait(false);
         }
         finally
         {
@@ -49,7 +49,7 @@ internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method,
         {
             for (int i = _extended.Count - 1; i >= 0; i--)
             {
-                if (now - _extended[i].Pull.SentAt >= CacheLimits.Lease && !_promptness.Pace.Explains(CacheLimits.Lease))
+                if (now - _extended[i].Pull.SentAt >= CacheLimits.LeaseDuration && !_lagMonitor.Lag.Explains(CacheLimits.LeaseDuration))
                 {
                     Background.Cancel(_extended[i].Abandon);
                     _extended.RemoveAt(i);

@@ -20,7 +20,7 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
     private const double Share = 1.0 / 3;
 
     /// <summary>A node announces its tags at most once a second, and the callers then need a moment.</summary>
-    private static readonly TimeSpan s_timeToSpread = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan s_propagationDelay = TimeSpan.FromSeconds(1.5);
 
     private readonly NodeStarter _starter = NodeLifecycleService.FindStarter(services, "AddNodeGroupsServiceEndpoint()");
     private readonly List<string> _tags = [];
@@ -99,7 +99,7 @@ internal sealed class EndpointAnnouncer(IServiceProvider services, IEnumerable<O
             timeout = TimeSpan.FromSeconds(seconds);
         }
 
-        return timeout < TimeSpan.Zero ? s_timeToSpread : TimeSpan.Min(timeout * Share, s_timeToSpread);
+        return timeout < TimeSpan.Zero ? s_propagationDelay : TimeSpan.Min(timeout * Share, s_propagationDelay);
     }
 
     /// <summary>Makes the withdrawal run before SignalR's <c>ApplicationStopping</c> callback, by registering it

@@ -51,7 +51,7 @@ internal sealed class ClusterPage(IServiceProvider services)
         }
 
         CacheReplica replica = await starter.Replica.WaitAsync(http.RequestAborted).ConfigureAwait(false);
-        return await new CacheInquiry(replica.Node, starter.Name).SurveyAsync(http.RequestAborted).ConfigureAwait(false);
+        return await new CacheSurveyor(replica.Node, starter.Name).SurveyAsync(http.RequestAborted).ConfigureAwait(false);
     });
 
     /// <summary>Sends a test message from the member <c>node</c>, or from the application's own node.</summary>

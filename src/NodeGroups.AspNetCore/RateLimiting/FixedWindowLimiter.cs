@@ -75,7 +75,7 @@ internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key
 
         Volatile.Write(ref _busyTicks, (Age + key.Window).Ticks);
         PermitCounter counter = await starter.Counter.WaitAsync(cancellationToken).ConfigureAwait(false);
-        PermitAnswer answer = await counter.TakeAsync(key, permitCount, limit, cancellationToken).ConfigureAwait(false);
+        PermitReply answer = await counter.TakeAsync(key, permitCount, limit, cancellationToken).ConfigureAwait(false);
         _sharesCounter = ReplacesFrameworkLimiter && counter.Find(key).TimeLeft == TimeSpan.Zero;
         Interlocked.Increment(ref answer.IsGranted ? ref _granted : ref _refused);
 

@@ -41,7 +41,7 @@ internal sealed partial class PermitCounter
 
     public static async Task<PermitCounter> StartAsync(INode node, Meter meter, ILogger logger)
     {
-        NodeContext context = ((INodeParts)node).Context;
+        NodeContext context = ((INodeInternals)node).Context;
         PermitCounter counter = new(context, meter, logger);
         HandlerTable handlers = context.Dispatcher.Handlers;
         LibraryHandlers.Add(handlers, PermitMethods.Take, counter.ServeAsync, context.MembersAndTools);
@@ -56,8 +56,8 @@ internal sealed partial class PermitCounter
         return counter;
     }
 
-    public ValueTask<PermitAnswer> TakeAsync(PermitKey key, int permits, int limit, CancellationToken cancellationToken) =>
-        AskOwnerAsync(key, permits, limit, isForwarded: false, s_options, cancellationToken);
+    public ValueTask<PermitReply> TakeAsync(PermitKey key, int permits, int limit, CancellationToken cancellationToken) =>
+        CallOwnerAsync(key, permits, limit, isForwarded: false, s_options, cancellationToken);
 
     /// <summary>Returns the last count of a key that this instance knows.</summary>
     public PermitCount Find(PermitKey key) => _table.Find(key);
@@ -78,7 +78,7 @@ internal sealed partial class PermitCounter
         return owner?.Id == _node.Id ? null : owner;
     }
 
-    private async ValueTask<PermitAnswer> AskOwnerAsync(
+    private async ValueTask<PermitReply> CallOwnerAsync(
         PermitKey key, int permits, int limit, bool isForwarded, CallOptions options, CancellationToken cancellationToken)
     {
         PermitRequest request = new(_table.Find(key), permits, limit, isForwarded);
@@ -90,12 +90,12 @@ internal sealed partial class PermitCounter
         }
 
         long start = _node.Options.TimeProvider.GetTimestamp();
-        Decision decision = Decision.OwnerUnreachable;
+        DecisionSource decision = DecisionSource.OwnerUnreachable;
         try
         {
             if (owner.Status == MemberStatus.Alive)
             {
-                PermitAnswer answer =
+                PermitReply answer =
                     await _node.CallAsync(owner.ToPeer(), PermitMethods.Take, request, options, cancellationToken).ConfigureAwait(false);
                 _table.Merge(answer.Count);
                 return answer;
@@ -107,12 +107,12 @@ internal sealed partial class PermitCounter
             TimeSpan left = options.Timeout - _node.Options.TimeProvider.GetElapsedTime(start);
             if (exception is CallFailedException { Status: ReplyStatus.TimedOut })
             {
-                decision = Decision.OwnerTimedOut;
+                decision = DecisionSource.OwnerTimedOut;
             }
             else if (left > TimeSpan.Zero && FindOtherOwner(key)?.Id != owner.Id)
             {
                 // The owner left while the request was in flight, so its successor has the count.
-                return await AskOwnerAsync(key, permits, limit, isForwarded, new CallOptions { Timeout = left }, cancellationToken).ConfigureAwait(false);
+                return await CallOwnerAsync(key, permits, limit, isForwarded, new CallOptions { Timeout = left }, cancellationToken).ConfigureAwait(false);
             }
         }
 
@@ -120,7 +120,7 @@ internal sealed partial class PermitCounter
         return _table.Take(request, decision);
     }
 
-    private async ValueTask<PermitAnswer> ServeAsync(PermitRequest request, CallContext call, CancellationToken cancellationToken)
+    private async ValueTask<PermitReply> ServeAsync(PermitRequest request, CallContext call, CancellationToken cancellationToken)
     {
         await _fetched.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         PermitKey key = request.Known.Key;
@@ -130,7 +130,7 @@ internal sealed partial class PermitCounter
         }
 
         _table.Merge(request.Known);
-        return await AskOwnerAsync(key, request.Permits, request.Limit, isForwarded: true, s_options, cancellationToken)
+        return await CallOwnerAsync(key, request.Permits, request.Limit, isForwarded: true, s_options, cancellationToken)
             .ConfigureAwait(false);
     }
 

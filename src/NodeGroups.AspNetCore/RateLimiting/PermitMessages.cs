@@ -33,4 +33,4 @@ internal readonly record struct PermitCount(PermitKey Key, int Used, TimeSpan Ti
 internal sealed record PermitRequest(PermitCount Known, int Permits, int Limit, bool IsForwarded = false);
 
 /// <summary>The decision on a request for rate limit permits, with the resulting count.</summary>
-internal sealed record PermitAnswer(bool IsGranted, PermitCount Count);
+internal sealed record PermitReply(bool IsGranted, PermitCount Count);

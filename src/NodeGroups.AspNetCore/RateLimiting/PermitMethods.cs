@@ -16,7 +16,7 @@ internal static class PermitMethods
 
     public static GroupName Group { get; } = "nodegroups.rate-limits";
 
-    public static RpcMethod<PermitRequest, PermitAnswer> Take { get; } = new("nodegroups.rate-limits.take", new RequestFormat(), new AnswerFormat());
+    public static RpcMethod<PermitRequest, PermitReply> Take { get; } = new("nodegroups.rate-limits.take", new RequestFormat(), new AnswerFormat());
 
     public static RpcMethod<PermitCount[], ReadOnlyMemory<byte>> Merge { get; } =
         new("nodegroups.rate-limits.merge", new CountsFormat(), BytesFormat.Instance);
@@ -63,18 +63,18 @@ internal static class PermitMethods
                 : null;
     }
 
-    private sealed class AnswerFormat : BinaryFormat<PermitAnswer>
+    private sealed class AnswerFormat : BinaryFormat<PermitReply>
     {
-        protected override int SizeOfList(PermitAnswer value) => CountBytes;
+        protected override int SizeOfList(PermitReply value) => CountBytes;
 
-        protected override void Write(ref WireWriter writer, PermitAnswer value)
+        protected override void Write(ref WireWriter writer, PermitReply value)
         {
             writer.WriteBoolean(value.IsGranted);
             WriteCount(ref writer, value.Count);
         }
 
-        protected override PermitAnswer? Read(ref WireReader reader) =>
-            reader.TryReadBoolean(out bool isGranted) && TryReadCount(ref reader, out PermitCount count) ? new PermitAnswer(isGranted, count) : null;
+        protected override PermitReply? Read(ref WireReader reader) =>
+            reader.TryReadBoolean(out bool isGranted) && TryReadCount(ref reader, out PermitCount count) ? new PermitReply(isGranted, count) : null;
     }
 
     private sealed class CountsFormat : BinaryFormat<PermitCount[]>

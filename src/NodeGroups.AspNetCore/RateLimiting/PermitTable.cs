@@ -47,11 +47,11 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         }
     }
 
-    public PermitAnswer Take(PermitRequest request, Decision decision = Decision.AsOwner) => Update(request.Known, request.Permits, request.Limit, decision);
+    public PermitReply Take(PermitRequest request, DecisionSource decision = DecisionSource.AsOwner) => Update(request.Known, request.Permits, request.Limit, decision);
 
     /// <summary>Merges another instance's count. The higher count and the earlier end win, so counts may arrive twice
     /// and in any order, and none outlasts its window.</summary>
-    public void Merge(PermitCount count) => Update(count, permits: 0, limit: 0, Decision.AsOwner);
+    public void Merge(PermitCount count) => Update(count, permits: 0, limit: 0, DecisionSource.AsOwner);
 
     /// <summary>Returns whether a count may include requests of the previous window, which must not be charged to the
     /// current window.</summary>
@@ -66,15 +66,15 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         return startedInPrevious || endedBeforePresent;
     }
 
-    private PermitAnswer Update(PermitCount known, int permits, int limit, Decision decision)
+    private PermitReply Update(PermitCount known, int permits, int limit, DecisionSource decision)
     {
-        PermitAnswer answer;
+        PermitReply answer;
         bool isShared;
         lock (_lock)
         {
             TimeSpan now = Now;
             Prune(now);
-            (Dictionary<PermitKey, Window> table, PermitKey place) = FindPlace(known.Key, now);
+            (Dictionary<PermitKey, Window> table, PermitKey place) = FindCounter(known.Key, now);
             bool isKnown = table.TryGetValue(place, out Window window);
             if (window.End <= now)
             {
@@ -82,7 +82,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
             }
 
             // Without an owner, the request's count came from this table, and its time is outdated.
-            if (decision == Decision.AsOwner && known.TimeLeft > TimeSpan.Zero && !IsOfEarlierWindow(known, window, now))
+            if (decision == DecisionSource.AsOwner && known.TimeLeft > TimeSpan.Zero && !IsOfEarlierWindow(known, window, now))
             {
                 window = window with { Used = Math.Max(window.Used, known.Used), End = TimeSpan.Min(window.End, now + known.TimeLeft) };
             }
@@ -98,7 +98,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
                 table[place] = window;
             }
 
-            answer = new PermitAnswer(isGranted, new PermitCount(known.Key, window.CountFor(decision), window.End - now));
+            answer = new PermitReply(isGranted, new PermitCount(known.Key, window.CountFor(decision), window.End - now));
             isShared = table == _shared;
         }
 
@@ -112,7 +112,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
 
     /// <summary>Finds a key's counter. A key keeps its shared counter until that window ends, even if the table has
     /// space again. Otherwise it would get its permits twice.</summary>
-    private (Dictionary<PermitKey, Window> Table, PermitKey Place) FindPlace(PermitKey key, TimeSpan now)
+    private (Dictionary<PermitKey, Window> Table, PermitKey Place) FindCounter(PermitKey key, TimeSpan now)
     {
         PermitKey shared = new(High: 0, key.Low % SharedCounters, key.Window);
         bool hasOwn = _own.ContainsKey(key) || (_own.Count < KeyLimit && _shared.GetValueOrDefault(shared).End <= now);
@@ -130,10 +130,10 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
         foreach (Dictionary<PermitKey, Window> table in (ReadOnlySpan<Dictionary<PermitKey, Window>>)[_own, _shared])
         {
             // While there is space, an expired window stays for as long as overlapping counts can arrive.
-            bool hasRoom = table.Count < KeyLimit / 2;
+            bool hasSpace = table.Count < KeyLimit / 2;
             foreach ((PermitKey key, Window window) in table)
             {
-                if (window.End + (hasRoom ? key.Window : TimeSpan.Zero) <= now)
+                if (window.End + (hasSpace ? key.Window : TimeSpan.Zero) <= now)
                 {
                     table.Remove(key);
                 }
@@ -150,12 +150,12 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
     /// <param name="PreviousEnd">When the window before ended, if that is known.</param>
     private readonly record struct Window(int Used, int Estimate, TimeSpan End, TimeSpan PreviousEnd)
     {
-        public int CountFor(Decision decision) => decision == Decision.AsOwner ? Used : Math.Max(Used, Estimate);
+        public int CountFor(DecisionSource decision) => decision == DecisionSource.AsOwner ? Used : Math.Max(Used, Estimate);
 
-        public Window Charge(int permits, Decision decision, int usedWhenSent) => decision switch
+        public Window Charge(int permits, DecisionSource decision, int usedWhenSent) => decision switch
         {
-            Decision.AsOwner => this with { Used = Used + permits },
-            Decision.OwnerUnreachable => this with { Used = Used + permits, Estimate = CountFor(decision) + permits },
+            DecisionSource.AsOwner => this with { Used = Used + permits },
+            DecisionSource.OwnerUnreachable => this with { Used = Used + permits, Estimate = CountFor(decision) + permits },
 
             // A count that arrived after the request was sent may already include it.
             _ => this with { Estimate = Math.Max(Estimate, Math.Min(Used, usedWhenSent)) + permits },
@@ -165,7 +165,7 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
 
 /// <summary>Why an instance decides a rate-limited request itself: it acts as the key's owner, or the owner did not
 /// reply.</summary>
-internal enum Decision
+internal enum DecisionSource
 {
     AsOwner,
     OwnerUnreachable,

@@ -16,12 +16,12 @@ internal sealed class CallTable(MachineSettings settings, NodeCounters counters,
     public const ulong ByAddressFlag = 1UL << 62;
 
     /// <summary>The maximum number of objects that are pooled for reuse after their calls have ended.</summary>
-    public const int EndedLimit = 1024;
+    public const int PoolLimit = 1024;
 
     private readonly NumberTable<PendingCall> _byToken = new();
 
     /// <summary>The pool of call objects for reuse.</summary>
-    private readonly Stack<PendingCall> _ended = [];
+    private readonly Stack<PendingCall> _pool = [];
     private readonly DeadlineQueue<PendingCall> _deadlines = new();
     private readonly OutgoingTable _outgoing = new(settings);
     private readonly IncomingTable _incoming = new(settings, counters, effects);
@@ -48,7 +48,7 @@ internal sealed class CallTable(MachineSettings settings, NodeCounters counters,
             return;
         }
 
-        PendingCall call = _ended.TryPop(out PendingCall? ended) ? ended : new PendingCall();
+        PendingCall call = _pool.TryPop(out PendingCall? ended) ? ended : new PendingCall();
         call.Token = token;
         call.CallId = _outgoing.NextCallId(peer);
         call.Owner = peer;
@@ -90,7 +90,7 @@ internal sealed class CallTable(MachineSettings settings, NodeCounters counters,
     /// <summary>Replies to the caller of an invocation that has ended.</summary>
     public void Complete(in Peer caller, ulong callId, in ReplyContent outcome)
     {
-        ReplyContent reply = outcome with { ErrorText = WireLimits.CutErrorText(outcome.ErrorText) };
+        ReplyContent reply = outcome with { ErrorText = WireLimits.TruncateErrorText(outcome.ErrorText) };
         if (caller.Id == settings.Id)
         {
             Receive(Self, callId, reply);
@@ -205,9 +205,9 @@ internal sealed class CallTable(MachineSettings settings, NodeCounters counters,
         _byToken.Remove((ulong)call.Token);
         _outgoing.Remove(call);
         _deadlines.Remove(call);
-        if (_ended.Count < EndedLimit)
+        if (_pool.Count < PoolLimit)
         {
-            _ended.Push(call);
+            _pool.Push(call);
         }
 
         effects.CallCompleted(call.Token, result, errorText, payload);

@@ -2,7 +2,7 @@ namespace NodeGroups.Protocol.Calls;
 
 /// <summary>The base class for the items of a <see cref="DeadlineQueue{T}"/>. It holds the list links, which only the
 /// queue sets.</summary>
-internal abstract class QueuedDeadline<T> : Deadlined
+internal abstract class QueuedDeadline<T> : DeadlineItem
     where T : QueuedDeadline<T>
 {
     /// <summary>Whether the item is in the list, not in the heap.</summary>

@@ -14,7 +14,7 @@ internal sealed class IncomingCalls(NodeId caller, int remembered)
     public NodeAddress Address { get; set; }
 
     /// <summary>This caller's node in the <see cref="IncomingTable"/>'s list of idle callers.</summary>
-    public LinkedListNode<IncomingCalls> Idle => field ??= new LinkedListNode<IncomingCalls>(this);
+    public LinkedListNode<IncomingCalls> IdleNode => field ??= new LinkedListNode<IncomingCalls>(this);
 
     /// <summary>The latest deadline of its calls. Until then, a request may be repeated.</summary>
     public MonotonicTime LastDeadline { get; set; }

@@ -7,81 +7,81 @@ namespace NodeGroups.Protocol.Calls;
 internal sealed class NumberTable<T>
     where T : class
 {
-    private const int FewPlaces = 16;
+    private const int InitialSlots = 16;
 
     /// <summary>The maximum number of slots that an empty table keeps.</summary>
-    private const int KeptPlaces = 1024;
+    private const int KeptSlots = 1024;
 
-    private (ulong Number, T? Item)[] _places = new (ulong, T?)[FewPlaces];
-    private Dictionary<ulong, T>? _others;
+    private (ulong Number, T? Item)[] _slots = new (ulong, T?)[InitialSlots];
+    private Dictionary<ulong, T>? _overflow;
 
     public int Count { get; private set; }
 
     /// <summary>Adds an item whose number is not in the table.</summary>
     public void Add(ulong number, T item)
     {
-        if (Count++ >= _places.Length / 2)
+        if (Count++ >= _slots.Length / 2)
         {
             Grow();
         }
 
-        ref (ulong Number, T? Item) place = ref PlaceOf(number);
-        if (place.Item is null)
+        ref (ulong Number, T? Item) slot = ref SlotOf(number);
+        if (slot.Item is null)
         {
-            place = (number, item);
+            slot = (number, item);
         }
         else
         {
-            (_others ??= []).Add(number, item);
+            (_overflow ??= []).Add(number, item);
         }
     }
 
     /// <summary>Finds an item; null if it is not in the table.</summary>
     public T? Find(ulong number)
     {
-        ref (ulong Number, T? Item) place = ref PlaceOf(number);
-        return place.Item is not null && place.Number == number ? place.Item : _others?.GetValueOrDefault(number);
+        ref (ulong Number, T? Item) slot = ref SlotOf(number);
+        return slot.Item is not null && slot.Number == number ? slot.Item : _overflow?.GetValueOrDefault(number);
     }
 
     /// <summary>Removes an item if it is in the table.</summary>
     public void Remove(ulong number)
     {
-        ref (ulong Number, T? Item) place = ref PlaceOf(number);
-        if (place.Item is not null && place.Number == number)
+        ref (ulong Number, T? Item) slot = ref SlotOf(number);
+        if (slot.Item is not null && slot.Number == number)
         {
-            place = default;
+            slot = default;
         }
-        else if (_others?.Remove(number) != true)
+        else if (_overflow?.Remove(number) != true)
         {
             return;
         }
 
-        if (--Count == 0 && _places.Length > KeptPlaces)
+        if (--Count == 0 && _slots.Length > KeptSlots)
         {
-            _places = new (ulong, T?)[FewPlaces];
+            _slots = new (ulong, T?)[InitialSlots];
         }
     }
 
     /// <summary>Copies the items in the order of their numbers.</summary>
     public T[] ToOrderedArray() =>
     [
-        .. _places.Where(static place => place.Item is not null)
-            .Concat((_others ?? []).Select(static other => (Number: other.Key, Item: (T?)other.Value)))
-            .OrderBy(static place => place.Number)
-            .Select(static place => place.Item!),
+        .. _slots.Where(static slot => slot.Item is not null)
+            .Concat((_overflow ?? []).Select(static other => (Number: other.Key, Item: (T?)other.Value)))
+            .OrderBy(static slot => slot.Number)
+            .Select(static slot => slot.Item!),
     ];
 
-    private ref (ulong Number, T? Item) PlaceOf(ulong number) => ref _places[(int)number & (_places.Length - 1)];
+    private ref (ulong Number, T? Item) SlotOf(ulong number) => ref _slots[(int)number & (_slots.Length - 1)];
 
     private void Grow()
     {
-        (ulong Number, T? Item)[] places = _places;
-        _places = new (ulong, T?)[places.Length * 2];
-        foreach ((ulong Number, T? Item) place in places)
+        (ulong Number, T? Item)[] slots = _slots;
+        _slots = new (ulong, T?)[slots.Length * 2];
+        foreach ((ulong Number, T? Item) slot in slots)
         {
-            if (place.Item is not null)
+            if (slot.Item is not null)
             {
-                PlaceOf(place.Number) = place;
+                SlotOf(slot.Number) = slot;
             }
         }
     }

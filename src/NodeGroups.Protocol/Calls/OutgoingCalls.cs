@@ -18,7 +18,7 @@ internal sealed class OutgoingCalls(Peer target, ulong lastNumber)
     public int Count => _waiting.Count;
 
     /// <summary>This peer's node in the <see cref="OutgoingTable"/>'s list of idle peers.</summary>
-    public LinkedListNode<OutgoingCalls> Idle => field ??= new LinkedListNode<OutgoingCalls>(this);
+    public LinkedListNode<OutgoingCalls> IdleNode => field ??= new LinkedListNode<OutgoingCalls>(this);
 
     public void Add(PendingCall call) => _waiting.Add(call.CallId, call);
 

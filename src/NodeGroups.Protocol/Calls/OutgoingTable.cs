@@ -50,7 +50,7 @@ internal sealed class OutgoingTable(MachineSettings settings)
 
         calls = new OutgoingCalls(target, _lastForgotten);
         _byAddress.Add(target.Address, calls);
-        _idle.AddLast(calls.Idle);
+        _idle.AddLast(calls.IdleNode);
         Count++;
         if (!target.Id.IsNone)
         {
@@ -69,7 +69,7 @@ internal sealed class OutgoingTable(MachineSettings settings)
         OutgoingCalls peer = call.Owner;
         if (peer.Count == 0)
         {
-            _idle.Remove(peer.Idle);
+            _idle.Remove(peer.IdleNode);
         }
 
         peer.Add(call);
@@ -91,7 +91,7 @@ internal sealed class OutgoingTable(MachineSettings settings)
 
         if (peer.Count == 0)
         {
-            _idle.AddLast(peer.Idle);
+            _idle.AddLast(peer.IdleNode);
         }
     }
 
@@ -134,7 +134,7 @@ internal sealed class OutgoingTable(MachineSettings settings)
     public void Forget(OutgoingCalls peer)
     {
         _lastForgotten = Math.Max(_lastForgotten, peer.LastNumber);
-        _idle.Remove(peer.Idle);
+        _idle.Remove(peer.IdleNode);
         _byAddress.Remove(peer.Target.Address, peer);
         _byId.Remove(peer.Target.Id);
         _latest = null;

@@ -21,7 +21,7 @@ internal sealed class NetworkEstimate
     public LatencyEstimate Latency { get; } = new();
 
     /// <summary>Gets the evidence of a saturated link from the transfer of large messages.</summary>
-    public LateChunks LateChunks { get; } = new();
+    public ChunkDelayDetector LateChunks { get; } = new();
 
     /// <summary>Gets the mean round trip; zero if unknown.</summary>
     public TimeSpan RoundTrip => Latency.RoundTrip;

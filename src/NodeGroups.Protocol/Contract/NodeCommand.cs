@@ -69,7 +69,7 @@ public sealed record PublishRumor(
 /// </summary>
 /// <param name="Token">Identifies the command in the report.</param>
 /// <param name="Group">The group.</param>
-internal sealed record AwaitReceipts(long Token, GroupName Group) : NodeCommand
+internal sealed record AwaitAcks(long Token, GroupName Group) : NodeCommand
 {
     /// <summary>Gets a value indicating whether this is the last wait, which also covers rumors published during the
     /// wait.</summary>

@@ -18,7 +18,7 @@ internal sealed class GroupViews(
     NodeCounters counters,
     IEffects effects)
 {
-    private const int PromptLimit = 32;
+    private const int ThrottleThreshold = 32;
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan s_intervalPerMember = TimeSpan.FromMicroseconds(50);
     private static readonly TimeSpan s_intervalPerGroup = TimeSpan.FromMicroseconds(200);
@@ -92,8 +92,8 @@ internal sealed class GroupViews(
     public void Update(bool isAwaited, MonotonicTime now)
     {
         _hasChanged |= _isRenewalDue && now >= _nextRenewal;
-        bool isPrompt = isAwaited || _hasChanged || membership.Table.PresentCount <= PromptLimit;
-        if ((_seenChanges == membership.Table.Changes && !_hasChanged) || (!isPrompt && now < _next))
+        bool isImmediate = isAwaited || _hasChanged || membership.Table.PresentCount <= ThrottleThreshold;
+        if ((_seenChanges == membership.Table.Changes && !_hasChanged) || (!isImmediate && now < _next))
         {
             return;
         }
@@ -101,7 +101,7 @@ internal sealed class GroupViews(
         _next = now + TimeSpan.Max(s_interval, s_intervalPerMember * membership.Table.PresentCount);
         _seenChanges = membership.Table.Changes;
         _hasChanged = false;
-        _isRenewalDue = _groups.Count > PromptLimit && now < _nextRenewal;
+        _isRenewalDue = _groups.Count > ThrottleThreshold && now < _nextRenewal;
         _nextRenewal = _isRenewalDue ? _nextRenewal : now + (s_intervalPerGroup * _groups.Count);
         foreach (GroupViewChange change in _groups.Rebuild(membership.Table, renewsRecords: !_isRenewalDue))
         {

@@ -10,7 +10,7 @@ namespace NodeGroups.Protocol.Membership;
 internal sealed class AddressConflicts(MembershipState state, MemberTransitions transitions, Prober prober)
 {
     /// <summary>How many times this node spreads the death of a member that claims this node's address.</summary>
-    private const int ReportLimit = 4;
+    private const int DeathReportLimit = 4;
 
     private const int ClaimantLimit = 64;
     private readonly Dictionary<NodeId, int> _reports = [];
@@ -75,8 +75,8 @@ internal sealed class AddressConflicts(MembershipState state, MemberTransitions 
         }
 
         int reports = _reports[claimant.Id] = _reports.GetValueOrDefault(claimant.Id) + 1;
-        transitions.Apply(claimant.With(MemberStatus.Dead), spread: reports <= ReportLimit, DeathCause.Replaced);
-        if (reports > ReportLimit)
+        transitions.Apply(claimant.With(MemberStatus.Dead), spread: reports <= DeathReportLimit, DeathCause.Replaced);
+        if (reports > DeathReportLimit)
         {
             Member self = state.Self;
             state.Notify(

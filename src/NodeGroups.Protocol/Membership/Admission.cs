@@ -6,7 +6,7 @@ namespace NodeGroups.Protocol.Membership;
 /// batches. When a batch is full, further nodes wait until a later probe by this node is answered in time. A waiting
 /// node is not a member, and costs the others nothing.
 /// </remarks>
-internal sealed class Admission(MembershipState state, Prober prober, UpdateSpread updates, ListeningPhase listening)
+internal sealed class Admission(MembershipState state, Prober prober, UpdateDisseminator updates, DiscoveryWait listening)
 {
     /// <summary>The maximum number of nodes in a batch. The joins of a batch share their messages and views, so small
     /// batches would cost more in total.</summary>
@@ -21,43 +21,43 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
     public const int LongestPauseIntervals = 10;
 
     /// <summary>The number of nodes in a batch from which their records are sent directly to every member.</summary>
-    private const int ManyNodes = 32;
+    private const int AnnouncementThreshold = 32;
 
     /// <summary>The cluster gets one probe interval to handle a full batch for every 300 members.</summary>
     private const double MembersPerInterval = 300;
 
-    private static readonly TimeSpan s_longestSettling = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_maxSettlingDelay = TimeSpan.FromSeconds(5);
 
-    private readonly OrderedDictionary<NodeId, Applicant> _waiting = [];
+    private readonly OrderedDictionary<NodeId, JoinRequest> _waiting = [];
     private MonotonicTime _lastAdmission = MonotonicTime.Zero;
 
     public int Count => _waiting.Count;
 
     /// <summary>When <see cref="TakeBatch"/> can next admit a node.</summary>
     public MonotonicTime NextDeadline => _waiting.Count == 0 || listening.IsActive ? MonotonicTime.Never
-        : Room > 0 || HasClusterKeptUp ? state.Now
-        : _lastAdmission + LongestPause;
+        : FreeSlots > 0 || HasClusterKeptUp ? state.Now
+        : _lastAdmission + MaxBatchInterval;
 
     /// <summary>The free slots of the batch. Nodes that are gone occupy no slot, or a series of short-lived programs
     /// would fill the batch.</summary>
-    private int Room
+    private int FreeSlots
     {
         get => Math.Max(field, BatchSize - (state.Table.PresentCount - 1));
         set;
     }
 
-    private TimeSpan LongestPause => state.Settings.ProbeInterval * LongestPauseIntervals;
+    private TimeSpan MaxBatchInterval => state.Settings.ProbeInterval * LongestPauseIntervals;
 
-    private bool HasClusterKeptUp => prober.LastPromptProbe > _lastAdmission + SettlingTime;
+    private bool HasClusterKeptUp => prober.LastTimelyProbe > _lastAdmission + SettlingDelay;
 
     /// <summary>How long probes are ignored after a full batch, because the load of the batch has not started
     /// yet.</summary>
-    private TimeSpan SettlingTime => Room > 0 ? TimeSpan.Zero : TimeSpan.Min(
-        state.Settings.ProbeInterval * (state.Table.PresentCount / MembersPerInterval), s_longestSettling);
+    private TimeSpan SettlingDelay => FreeSlots > 0 ? TimeSpan.Zero : TimeSpan.Min(
+        state.Settings.ProbeInterval * (state.Table.PresentCount / MembersPerInterval), s_maxSettlingDelay);
 
     /// <summary>Returns whether a message is a join request that must not be answered now. The request of an unknown
     /// node is queued for a later batch.</summary>
-    public bool TryHold(in Peer from, MembershipMessage message)
+    public bool TryDefer(in Peer from, MembershipMessage message)
     {
         // The table of a node that joins has only its own record.
         if (message is not Sync { IsRequest: true, IsLast: true, Updates.Count: 1 } request
@@ -72,14 +72,14 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
             return state.Table.IsLarge && !state.MayCorrect(from.Id);
         }
 
-        if (!listening.IsActive && _waiting.Count == 0 && TryTakePlace())
+        if (!listening.IsActive && _waiting.Count == 0 && TryTakeSlot())
         {
             return false;
         }
 
-        if (_waiting.Count < SyncServer.WaitingLimit)
+        if (_waiting.Count < SyncThrottle.WaitingLimit)
         {
-            _waiting.TryAdd(from.Id, new Applicant(from, request));
+            _waiting.TryAdd(from.Id, new JoinRequest(from, request));
         }
 
         if (!listening.IsActive)
@@ -101,44 +101,44 @@ internal sealed class Admission(MembershipState state, Prober prober, UpdateSpre
     public IEnumerable<(Peer From, Sync Request)> TakeBatch()
     {
         // Nodes of 0.1.1443 or older count the wait toward their join timeout, so they go first.
-        foreach (Applicant applicant in _waiting.Values.OrderBy(static one => one.CanWait).ToArray())
+        foreach (JoinRequest joinRequest in _waiting.Values.OrderBy(static one => one.CanWait).ToArray())
         {
             // Another seed node may have admitted it meanwhile.
-            if (state.Table.Find(applicant.From.Id) is not null || TryTakePlace())
+            if (state.Table.Find(joinRequest.From.Id) is not null || TryTakeSlot())
             {
-                _waiting.Remove(applicant.From.Id);
-                yield return (applicant.From, applicant.Request);
+                _waiting.Remove(joinRequest.From.Id);
+                yield return (joinRequest.From, joinRequest.Request);
             }
         }
     }
 
-    private bool TryTakePlace()
+    private bool TryTakeSlot()
     {
         if (HasClusterKeptUp)
         {
-            Room = BatchSize;
+            FreeSlots = BatchSize;
         }
-        else if (state.Now >= _lastAdmission + LongestPause)
+        else if (state.Now >= _lastAdmission + MaxBatchInterval)
         {
-            Room = Math.Max(Room, SmallBatchSize);
+            FreeSlots = Math.Max(FreeSlots, SmallBatchSize);
         }
 
-        if (Room == 0)
+        if (FreeSlots == 0)
         {
             return false;
         }
 
-        Room--;
+        FreeSlots--;
         _lastAdmission = state.Now;
-        if (BatchSize - Room >= ManyNodes)
+        if (BatchSize - FreeSlots >= AnnouncementThreshold)
         {
-            updates.AnnounceUntil(state.Now + LongestPause);
+            updates.AnnounceUntil(state.Now + MaxBatchInterval);
         }
 
         return true;
     }
 
-    private sealed record Applicant(Peer From, Sync Request)
+    private sealed record JoinRequest(Peer From, Sync Request)
     {
         public bool CanWait { get; set; }
     }

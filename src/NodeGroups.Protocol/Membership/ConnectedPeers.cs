@@ -11,31 +11,31 @@ internal sealed class ConnectedPeers
     private const int Unconnected = -1;
 
     /// <summary>With fewer connections than this, peers are drawn from all neighbours, too.</summary>
-    public const int Enough = 8;
+    public const int EnoughConnections = 8;
 
     /// <summary>The number of draws during which a pending dial prevents further dials.</summary>
     private const int OpeningDraws = 16;
 
     private readonly List<NodeId> _ids = [];
-    private readonly Dictionary<NodeId, int> _places = [];
+    private readonly Dictionary<NodeId, int> _indexes = [];
     private NodeId _opening;
     private int _openingDraws;
 
     public int Count => _ids.Count;
 
     /// <summary>The number of peers that are or were connected.</summary>
-    public int MetCount => _places.Count;
+    public int MetCount => _indexes.Count;
 
     /// <summary>The connected peers, in no order.</summary>
     public IReadOnlyList<NodeId> Ids => _ids;
 
     /// <summary>The recently probed peers, which draws prefer in a large cluster.</summary>
-    public NearPeers Near { get; } = new();
+    public RecentlyProbedPeers RecentlyProbed { get; } = new();
 
-    public bool IsConnected(NodeId id) => _places.GetValueOrDefault(id, Unconnected) != Unconnected;
+    public bool IsConnected(NodeId id) => _indexes.GetValueOrDefault(id, Unconnected) != Unconnected;
 
     /// <summary>Returns whether a connection is or was open.</summary>
-    public bool HasMet(NodeId id) => _places.ContainsKey(id);
+    public bool HasMet(NodeId id) => _indexes.ContainsKey(id);
 
     /// <summary>Handles what the transport noticed about a peer.</summary>
     public void OnSignal(NodeId id, PeerSignal signal)
@@ -45,13 +45,13 @@ internal sealed class ConnectedPeers
         {
             if (Disconnect(id))
             {
-                _places[id] = Unconnected;
+                _indexes[id] = Unconnected;
             }
         }
-        else if (!id.IsNone && _places.GetValueOrDefault(id, Unconnected) == Unconnected
-            && (_places.Count < Limit || _places.ContainsKey(id)))
+        else if (!id.IsNone && _indexes.GetValueOrDefault(id, Unconnected) == Unconnected
+            && (_indexes.Count < Limit || _indexes.ContainsKey(id)))
         {
-            _places[id] = _ids.Count;
+            _indexes[id] = _ids.Count;
             _ids.Add(id);
         }
     }
@@ -61,11 +61,11 @@ internal sealed class ConnectedPeers
     {
         EndOpening(id);
         Disconnect(id);
-        _places.Remove(id);
-        Near.Remove(id);
+        _indexes.Remove(id);
+        RecentlyProbed.Remove(id);
     }
 
-    /// <summary>Draws distinct members from <see cref="Near"/> if it has enough peers, else from the connected peers if
+    /// <summary>Draws distinct members from <see cref="RecentlyProbed"/> if it has enough peers, else from the connected peers if
     /// there are enough, and otherwise from the neighbours.</summary>
     /// <param name="count">The number of members.</param>
     /// <param name="table">All members.</param>
@@ -75,11 +75,11 @@ internal sealed class ConnectedPeers
     public List<Member> Draw(int count, MemberTable table, NodeId self, NodeId except, DeterministicRandom random)
     {
         List<Member> drawn = [];
-        if (Near.AreEnough)
+        if (RecentlyProbed.AreEnough)
         {
-            drawn = Near.Draw(count, table, except, random);
+            drawn = RecentlyProbed.Draw(count, table, except, random);
         }
-        else if (_ids.Count >= Enough)
+        else if (_ids.Count >= EnoughConnections)
         {
             AddConnected(drawn, count, table, self, except, random);
         }
@@ -87,13 +87,13 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : table.Draw(count, self, except, random);
     }
 
-    /// <summary>Draws distinct members from <see cref="Near"/> if it has enough peers, and otherwise from the connected
+    /// <summary>Draws distinct members from <see cref="RecentlyProbed"/> if it has enough peers, and otherwise from the connected
     /// peers, however few. Neighbours are drawn only if that finds no member.</summary>
     public List<Member> DrawWithoutDial(
         int count, MemberTable table, NodeId self, NodeId except, DeterministicRandom random)
     {
         List<Member> drawn = [];
-        if (!Near.AreEnough)
+        if (!RecentlyProbed.AreEnough)
         {
             AddConnected(drawn, count, table, self, except, random);
         }
@@ -109,20 +109,20 @@ internal sealed class ConnectedPeers
     /// each further message would otherwise start another dial.
     /// </remarks>
     /// <param name="count">The largest number of members.</param>
-    /// <param name="isFree">Whether to draw one arbitrary neighbour even if enough peers are connected. This keeps the
+    /// <param name="allowsDial">Whether to draw one arbitrary neighbour even if enough peers are connected. This keeps the
     /// connected peers from forming isolated sets.</param>
     /// <param name="table">All members.</param>
     /// <param name="self">This node, which is not drawn.</param>
     /// <param name="random">The generator.</param>
     public List<Member> DrawReceivers(
-        int count, bool isFree, MemberTable table, NodeId self, DeterministicRandom random)
+        int count, bool allowsDial, MemberTable table, NodeId self, DeterministicRandom random)
     {
         List<Member> drawn = [];
-        if (_ids.Count < Enough && _openingDraws > 0)
+        if (_ids.Count < EnoughConnections && _openingDraws > 0)
         {
             _openingDraws--;
         }
-        else if (isFree || _ids.Count < Enough)
+        else if (allowsDial || _ids.Count < EnoughConnections)
         {
             drawn = table.Draw(1, self, self, random);
             _opening = drawn.Count > 0 ? drawn[0].Id : NodeId.None;
@@ -136,9 +136,9 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : table.Draw(count, self, self, random);
     }
 
-    /// <summary>Draws a peer from <see cref="Near"/> if it has enough peers, or else a connected peer. Returns
+    /// <summary>Draws a peer from <see cref="RecentlyProbed"/> if it has enough peers, or else a connected peer. Returns
     /// <see cref="NodeId.None"/> if no peer is connected.</summary>
-    public NodeId Draw(DeterministicRandom random) => Near.AreEnough ? Near.Draw(random)
+    public NodeId Draw(DeterministicRandom random) => RecentlyProbed.AreEnough ? RecentlyProbed.Draw(random)
         : _ids.Count == 0 ? NodeId.None
         : _ids[random.NextInt32(_ids.Count)];
 
@@ -161,15 +161,15 @@ internal sealed class ConnectedPeers
 
     private bool Disconnect(NodeId id)
     {
-        int place = _places.GetValueOrDefault(id, Unconnected);
-        if (place == Unconnected)
+        int index = _indexes.GetValueOrDefault(id, Unconnected);
+        if (index == Unconnected)
         {
             return false;
         }
 
         NodeId last = _ids[^1];
-        _ids[place] = last;
-        _places[last] = place;
+        _ids[index] = last;
+        _indexes[last] = index;
         _ids.RemoveAt(_ids.Count - 1);
         return true;
     }

@@ -7,7 +7,7 @@ internal interface IProbeContext
     MonotonicTime Now { get; }
 
     /// <summary>How far this node's own process is lagging.</summary>
-    OwnPace Pace { get; }
+    ProcessLag Lag { get; }
 
     void Send(in Peer to, ProtocolMessage message);
 
@@ -20,7 +20,7 @@ internal interface IProbeContext
 
     /// <summary>Returns the extended time that every member gets to refute a suspicion because live members have
     /// recently been late; zero if there is no extension.</summary>
-    TimeSpan FindCommonPatience();
+    TimeSpan FindExtendedSuspicionTimeout();
 
     /// <summary>Records that a member that was reported dead has refused this node's connection.</summary>
     void OnDeathConfirmed(NodeId target);

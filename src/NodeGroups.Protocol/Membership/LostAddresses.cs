@@ -14,7 +14,7 @@ internal sealed class LostAddresses(DeterministicRandom random)
     /// <summary>The maximum number of addresses. Beyond it, a new address replaces a random entry.</summary>
     public const int Limit = 256;
 
-    private static readonly TimeSpan s_memory = TimeSpan.FromDays(7);
+    private static readonly TimeSpan s_retention = TimeSpan.FromDays(7);
     private readonly List<(NodeAddress Address, NodeId Id, MonotonicTime End)> _lost = [];
 
     public int Count => _lost.Count;
@@ -25,17 +25,17 @@ internal sealed class LostAddresses(DeterministicRandom random)
     /// <summary>Adds a member that was lost some time ago. It has no id if another node has reported it.</summary>
     public void Add(NodeAddress address, NodeId id, TimeSpan age, MonotonicTime now)
     {
-        if (age < TimeSpan.Zero || age >= s_memory)
+        if (age < TimeSpan.Zero || age >= s_retention)
         {
             return;
         }
 
-        int place = _lost.FindIndex(lost => lost.Address == address);
-        NodeId knownId = id.IsNone && place >= 0 ? _lost[place].Id : id;
-        (NodeAddress, NodeId, MonotonicTime) entry = (address, knownId, now + (s_memory - age));
-        if (place >= 0 || _lost.Count >= Limit)
+        int index = _lost.FindIndex(lost => lost.Address == address);
+        NodeId knownId = id.IsNone && index >= 0 ? _lost[index].Id : id;
+        (NodeAddress, NodeId, MonotonicTime) entry = (address, knownId, now + (s_retention - age));
+        if (index >= 0 || _lost.Count >= Limit)
         {
-            _lost[place >= 0 ? place : random.NextInt32(Limit)] = entry;
+            _lost[index >= 0 ? index : random.NextInt32(Limit)] = entry;
         }
         else
         {
@@ -51,6 +51,6 @@ internal sealed class LostAddresses(DeterministicRandom random)
     {
         _lost.RemoveAll(lost => lost.End <= now || table.FindPresent(lost.Address) is not null);
         random.Shuffle(CollectionsMarshal.AsSpan(_lost));
-        return [.. _lost.Take(count).Select(lost => new LostMember(lost.Address, s_memory - (lost.End - now)))];
+        return [.. _lost.Take(count).Select(lost => new LostMember(lost.Address, s_retention - (lost.End - now)))];
     }
 }

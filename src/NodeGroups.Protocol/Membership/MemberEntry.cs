@@ -11,7 +11,7 @@ internal sealed class MemberEntry(Member member, MonotonicTime since)
 
     /// <summary>The entry's node in one of the table's eviction lists. It is in no list if the entry cannot be
     /// evicted.</summary>
-    public LinkedListNode<MemberEntry> Place => field ??= new LinkedListNode<MemberEntry>(this);
+    public LinkedListNode<MemberEntry> EvictionNode => field ??= new LinkedListNode<MemberEntry>(this);
 
     /// <summary>Whether this node has received a message of the member, or had a connection to it.</summary>
     public bool IsMet { get; set; }

@@ -11,7 +11,7 @@ internal sealed class MemberTable(int limit)
     /// records are outdated or forged.</summary>
     public const int MembersPerAddress = 16;
 
-    private static readonly TimeSpan s_recent = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_departureRetention = TimeSpan.FromMinutes(1);
 
     private static readonly Comparer<Member> ById =
         Comparer<Member>.Create(static (left, right) => left.Id.CompareTo(right.Id));
@@ -19,7 +19,7 @@ internal sealed class MemberTable(int limit)
     private readonly Dictionary<NodeId, MemberEntry> _entries = [];
     private readonly ValuesByKey<NodeAddress, NodeId> _byAddress = new();
     private readonly List<Member> _sorted = [];
-    private readonly LinkedList<MemberEntry> _gone = new();
+    private readonly LinkedList<MemberEntry> _tombstones = new();
     private readonly LinkedList<MemberEntry> _unmet = new();
     private Member[]? _present;
     private NodeId[]? _neighbours;
@@ -79,12 +79,12 @@ internal sealed class MemberTable(int limit)
     /// </remarks>
     public IEnumerable<MemberEntry> FindRecentlyLeft(MonotonicTime now)
     {
-        LinkedListNode<MemberEntry>? place = IsLarge ? _gone.Last : null;
-        for (; place is not null && now - place.Value.Since < s_recent; place = place.Previous)
+        LinkedListNode<MemberEntry>? position = IsLarge ? _tombstones.Last : null;
+        for (; position is not null && now - position.Value.Since < s_departureRetention; position = position.Previous)
         {
-            if (place.Value.Member.Status == MemberStatus.Left)
+            if (position.Value.Member.Status == MemberStatus.Left)
             {
-                yield return place.Value;
+                yield return position.Value;
             }
         }
     }
@@ -106,7 +106,7 @@ internal sealed class MemberTable(int limit)
             entry.Member = member;
             entry.Since = now;
         }
-        else if (!MakeRoomAt(member, isMet) || (_entries.Count >= limit && !(member.IsPresent && MakeRoom(isMet))))
+        else if (!TryEvictAtAddress(member, isMet) || (_entries.Count >= limit && !(member.IsPresent && TryEvict(isMet))))
         {
             return false;
         }
@@ -119,7 +119,7 @@ internal sealed class MemberTable(int limit)
 
         entry.IsMet |= isMet;
         entry.WasPresent |= member.IsPresent;
-        Rank(entry);
+        UpdateEvictionList(entry);
         _present = null;
         Changes++;
         return true;
@@ -145,7 +145,7 @@ internal sealed class MemberTable(int limit)
         if (_entries.TryGetValue(id, out MemberEntry? entry) && !entry.IsMet)
         {
             entry.IsMet = true;
-            Rank(entry);
+            UpdateEvictionList(entry);
         }
     }
 
@@ -176,9 +176,9 @@ internal sealed class MemberTable(int limit)
     }
 
     /// <summary>Removes the tombstones older than the retention time.</summary>
-    public void Forget(MonotonicTime now, TimeSpan retention)
+    public void PruneTombstones(MonotonicTime now, TimeSpan retention)
     {
-        while (_gone.First?.Value is { } oldest && now - oldest.Since >= retention)
+        while (_tombstones.First?.Value is { } oldest && now - oldest.Since >= retention)
         {
             Remove(oldest);
         }
@@ -196,17 +196,17 @@ internal sealed class MemberTable(int limit)
 
         // A uniform sample, by Floyd's algorithm.
         int size = Math.Min(_sorted.Count, count + 2);
-        List<int> places = new(size);
+        List<int> indexes = new(size);
         for (int i = _sorted.Count - size; i < _sorted.Count; i++)
         {
-            int place = random.NextInt32(i + 1);
-            places.Add(places.Contains(place) ? i : place);
+            int position = random.NextInt32(i + 1);
+            indexes.Add(indexes.Contains(position) ? i : position);
         }
 
-        random.Shuffle(CollectionsMarshal.AsSpan(places));
+        random.Shuffle(CollectionsMarshal.AsSpan(indexes));
         return
         [
-            .. places.Select(place => _sorted[place])
+            .. indexes.Select(position => _sorted[position])
                 .Where(member => member.Id != self && member.Id != except)
                 .Take(count),
         ];
@@ -259,17 +259,17 @@ internal sealed class MemberTable(int limit)
 
     /// <summary>Moves an entry to its eviction list: that of tombstones, that of members known only from reports, or
     /// none.</summary>
-    private void Rank(MemberEntry entry)
+    private void UpdateEvictionList(MemberEntry entry)
     {
-        LinkedList<MemberEntry>? list = !entry.Member.IsPresent ? _gone : entry.IsMet ? null : _unmet;
-        if (list != entry.Place.List || list == _gone)
+        LinkedList<MemberEntry>? list = !entry.Member.IsPresent ? _tombstones : entry.IsMet ? null : _unmet;
+        if (list != entry.EvictionNode.List || list == _tombstones)
         {
-            entry.Place.List?.Remove(entry.Place);
-            list?.AddLast(entry.Place);
+            entry.EvictionNode.List?.Remove(entry.EvictionNode);
+            list?.AddLast(entry.EvictionNode);
         }
     }
 
-    private bool MakeRoomAt(Member member, bool isMet)
+    private bool TryEvictAtAddress(Member member, bool isMet)
     {
         if (!member.IsPresent || _byAddress[member.Address] is not { Count: >= MembersPerAddress } ids)
         {
@@ -284,9 +284,9 @@ internal sealed class MemberTable(int limit)
         return isMet;
     }
 
-    private bool MakeRoom(bool isMet)
+    private bool TryEvict(bool isMet)
     {
-        MemberEntry? expendable = _gone.First?.Value ?? (isMet ? _unmet.Last?.Value : null);
+        MemberEntry? expendable = _tombstones.First?.Value ?? (isMet ? _unmet.Last?.Value : null);
         if (expendable is not null)
         {
             Remove(expendable);
@@ -298,7 +298,7 @@ internal sealed class MemberTable(int limit)
     private void Remove(MemberEntry entry)
     {
         Delist(entry.Member);
-        entry.Place.List?.Remove(entry.Place);
+        entry.EvictionNode.List?.Remove(entry.EvictionNode);
         _entries.Remove(entry.Member.Id);
     }
 }

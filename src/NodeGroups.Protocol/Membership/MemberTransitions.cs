@@ -3,7 +3,7 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>Applies changes of a member's status (alive, suspect, dead or left) and their consequences. It starts and
 /// ends suspicions, spreads and logs each change, and records lost members.</summary>
 internal sealed class MemberTransitions(
-    MembershipState state, UpdateSpread updates, Prober prober, Joiner joiner, SlowMembers slow) : IProbeContext
+    MembershipState state, UpdateDisseminator updates, Prober prober, Joiner joiner, SlowMembers slow) : IProbeContext
 {
     private readonly SuspicionTracker _suspicions = new(state.Settings);
     private readonly Queue<(Member Member, bool IsReplaced)> _lost = [];
@@ -13,7 +13,7 @@ internal sealed class MemberTransitions(
     public MonotonicTime Now => state.Now;
 
     /// <inheritdoc/>
-    public OwnPace Pace => state.Pace;
+    public ProcessLag Lag => state.Lag;
 
     public int SuspicionCount => _suspicions.Count;
 
@@ -75,7 +75,7 @@ internal sealed class MemberTransitions(
         {
             if (before?.Status == MemberStatus.Suspect)
             {
-                prober.OnObjection(member.Id, Now);
+                prober.OnMemberRefutation(member.Id, Now);
             }
 
             state.Notify(before is null ? ProtocolNoticeKind.MemberJoined : ProtocolNoticeKind.MemberRefuted, member);
@@ -111,7 +111,7 @@ internal sealed class MemberTransitions(
         if (_suspicions.FindSilence(sender, Now) is not null)
         {
             _suspicions.Restart(sender, Now, state.Table.PresentCount);
-            prober.OnObjection(sender, Now);
+            prober.OnMemberRefutation(sender, Now);
         }
     }
 
@@ -124,7 +124,7 @@ internal sealed class MemberTransitions(
             {
                 _suspicions.Remove(id);
             }
-            else if (_suspicions.IsHearsay(id))
+            else if (_suspicions.IsUnconfirmed(id))
             {
                 // No probe of this node has failed and nobody has reported a death, so this node may just have missed
                 // the refutation.
@@ -143,11 +143,11 @@ internal sealed class MemberTransitions(
     /// connections. A node that has just joined has no measurements, so it cannot yet tell congestion from a partition.
     /// </remarks>
     public bool IsExplained(NodeId member, TimeSpan silence) => prober.IsExplained(silence, this)
-        || (_suspicions.Count > 1 && prober.IsUninformed(Now))
-        || silence < FindPatience(member);
+        || (_suspicions.Count > 1 && prober.LacksSamples(Now))
+        || silence < FindExtendedTimeout(member);
 
     /// <inheritdoc/>
-    public TimeSpan FindCommonPatience() => FindPatience(NodeId.None);
+    public TimeSpan FindExtendedSuspicionTimeout() => FindExtendedTimeout(NodeId.None);
 
     /// <summary>Takes a member that died or left during this input, and whether another process has its
     /// address.</summary>
@@ -205,8 +205,8 @@ internal sealed class MemberTransitions(
     /// <inheritdoc/>
     public void OnLinkSilent(NodeId target) => _silentLinks.Enqueue(target);
 
-    private TimeSpan FindPatience(NodeId member) =>
-        prober.FindPatience(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
+    private TimeSpan FindExtendedTimeout(NodeId member) =>
+        prober.FindTimeoutMultiplier(member, Now) * _suspicions.ConfiguredTimeout(state.Table.PresentCount);
 
     private Member? FindPredecessor(NodeAddress address) =>
         state.Table.FindRecentlyLeft(Now).FirstOrDefault(left => left.Member.Address == address)?.Member;

@@ -24,16 +24,16 @@ internal sealed class MembershipState(MachineSettings settings, NodeCounters cou
     public bool HasLeft => Self.Status == MemberStatus.Left;
 
     /// <summary>The seed node through which this node has joined; none before that, or if it was the first.</summary>
-    public NodeId EntranceId { get; set; }
+    public NodeId AdmittingSeedId { get; set; }
 
-    /// <summary>The record of the seed node <see cref="EntranceId"/>; null unless that node is alive.</summary>
-    public Member? Entrance => Table.Find(EntranceId) is { Status: MemberStatus.Alive } seed ? seed : null;
+    /// <summary>The record of the seed node <see cref="AdmittingSeedId"/>; null unless that node is alive.</summary>
+    public Member? AdmittingSeed => Table.Find(AdmittingSeedId) is { Status: MemberStatus.Alive } seed ? seed : null;
 
     /// <summary>The time of the current input.</summary>
     public MonotonicTime Now { get; set; }
 
     /// <summary>How far this node's own process is lagging.</summary>
-    public OwnPace Pace { get; set; }
+    public ProcessLag Lag { get; set; }
 
     public void SetSelf(Member self)
     {

@@ -3,7 +3,7 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>The state of one running probe, which checks whether a member is alive: first with a direct ping, and then
 /// through other members, called helpers.</summary>
 internal sealed class Probe(
-    uint sequence, Peer target, MonotonicTime started, MembershipSettings settings, int patience)
+    uint sequence, Peer target, MonotonicTime started, MembershipSettings settings, int timeoutMultiplier)
 {
     public MonotonicTime Started { get; } = started;
 
@@ -13,10 +13,10 @@ internal sealed class Probe(
     public Peer Target { get; } = target;
 
     /// <summary>When the direct ping times out, and helpers are asked to ping the target.</summary>
-    public MonotonicTime DirectDeadline { get; } = started + (settings.ProbeTimeout * patience);
+    public MonotonicTime DirectDeadline { get; } = started + (settings.ProbeTimeout * timeoutMultiplier);
 
     /// <summary>When the probe fails.</summary>
-    public MonotonicTime EndDeadline { get; private set; } = started + (settings.ProbeInterval * patience);
+    public MonotonicTime EndDeadline { get; private set; } = started + (settings.ProbeInterval * timeoutMultiplier);
 
     /// <summary>The helpers that have not answered yet.</summary>
     public List<NodeId> Helpers { get; } = [];

@@ -33,24 +33,24 @@ internal sealed class ProbeRelays
     /// <param name="requestSequence">The sequence of its request.</param>
     /// <param name="target">The member.</param>
     /// <param name="sequence">This node's own sequence.</param>
-    /// <param name="patience">How long to wait before the requester gets a nack.</param>
+    /// <param name="timeout">How long to wait before the requester gets a nack.</param>
     /// <param name="context">Where the ping goes.</param>
     public void Start(
         in Peer requester,
         uint requestSequence,
         Member target,
         uint sequence,
-        TimeSpan patience,
+        TimeSpan timeout,
         IProbeContext context)
     {
-        _relays.Add(new Relay(sequence, requester, requestSequence, target.Id, context.Now, patience));
+        _relays.Add(new Relay(sequence, requester, requestSequence, target.Id, context.Now, timeout));
         context.Send(target.ToPeer(), new Ping(sequence, context.Piggyback(target.Id)));
     }
 
     /// <summary>Pings a member for this node's gossip. The link may be broken, so the ping carries no updates.</summary>
-    public void StartForLink(Member target, TimeSpan patience, IProbeContext context)
+    public void StartForLink(Member target, TimeSpan timeout, IProbeContext context)
     {
-        _relays.Add(new Relay(LinkSequence, Requester: default, RequestSequence: 0, target.Id, context.Now, patience));
+        _relays.Add(new Relay(LinkSequence, Requester: default, RequestSequence: 0, target.Id, context.Now, timeout));
         context.Send(target.ToPeer(), new Ping(LinkSequence, []));
     }
 
@@ -59,10 +59,10 @@ internal sealed class ProbeRelays
     {
         foreach (Relay relay in _relays.FindAll(relay => relay.Deadline <= context.Now))
         {
-            if (context.Pace.Explains(context.Now - relay.Started))
+            if (context.Lag.Explains(context.Now - relay.Started))
             {
                 // The answer may be waiting in this process.
-                relay.Deadline = context.Now + relay.Patience;
+                relay.Deadline = context.Now + relay.Timeout;
             }
             else
             {
@@ -130,9 +130,9 @@ internal sealed class ProbeRelays
     }
 
     private sealed record Relay(
-        uint Sequence, Peer Requester, uint RequestSequence, NodeId Target, MonotonicTime Started, TimeSpan Patience)
+        uint Sequence, Peer Requester, uint RequestSequence, NodeId Target, MonotonicTime Started, TimeSpan Timeout)
     {
-        public MonotonicTime Deadline { get; set; } = Started + Patience;
+        public MonotonicTime Deadline { get; set; } = Started + Timeout;
 
         public bool IsRepeated { get; set; }
 

@@ -20,7 +20,7 @@ internal sealed class Prober(
     ConnectedPeers connected,
     NodeCounters counters,
     DeterministicRandom random,
-    ProbeBeat beat = default)
+    ProbeAlignment alignment = default)
 {
     private const int ProbeLimit = 256;
     private const int LocalHealthLimit = 8;
@@ -31,7 +31,7 @@ internal sealed class Prober(
 
     /// <summary>The maximum length of a follow-up probe, in probe intervals. It outlasts a brief network outage, and
     /// four waves of follow-up probes reach 32 members.</summary>
-    private const int FollowUpPatience = 3;
+    private const int FollowUpIntervals = 3;
 
     private readonly List<Probe> _probes = [];
 
@@ -39,7 +39,7 @@ internal sealed class Prober(
     /// arrive.</summary>
     private readonly List<(uint Sequence, NodeId Target)> _missed = [];
     private readonly ProbeRelays _relays = new();
-    private readonly LateAnswers _late = new(settings);
+    private readonly LateProbeAcks _late = new(settings);
     private readonly ProbeRound _round = new(self, table, random);
     private uint _sequence;
     private MonotonicTime _nextProbe = MonotonicTime.Zero;
@@ -49,7 +49,7 @@ internal sealed class Prober(
     public int LocalHealth { get; private set; }
 
     /// <summary>The start time of the latest probe that was answered directly and in time.</summary>
-    public MonotonicTime LastPromptProbe { get; private set; }
+    public MonotonicTime LastTimelyProbe { get; private set; }
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
     public MonotonicTime NextDeadline
@@ -66,15 +66,15 @@ internal sealed class Prober(
         }
     }
 
-    private int Patience => 1 + LocalHealth;
+    private int TimeoutMultiplier => 1 + LocalHealth;
 
-    private TimeSpan RelayPatience => (settings.ProbeInterval - settings.ProbeTimeout) * 0.8;
+    private TimeSpan RelayTimeout => (settings.ProbeInterval - settings.ProbeTimeout) * 0.8;
 
-    private bool IsBusy => _probes.Count * Patience >= VerificationLimit;
+    private bool IsBusy => _probes.Count * TimeoutMultiplier >= VerificationLimit;
 
     /// <summary>Starts to probe at a random moment of the first interval, so that nodes do not probe in step.</summary>
     public void Start(MonotonicTime now) =>
-        _nextProbe = now + random.NextTimeSpan(TimeSpan.Zero, settings.ProbeInterval * Patience);
+        _nextProbe = now + random.NextTimeSpan(TimeSpan.Zero, settings.ProbeInterval * TimeoutMultiplier);
 
     /// <summary>Starts to probe as one of many nodes that may have started together and overloaded their machine. The
     /// local health multiplier starts at log2 of the number of members, and each timely answer halves it.</summary>
@@ -125,7 +125,7 @@ internal sealed class Prober(
         _relays.Advance(context);
         if (_nextProbe <= now && table.PresentCount > 1)
         {
-            _nextProbe = beat.Nearest(now + (settings.ProbeInterval * Patience));
+            _nextProbe = alignment.Nearest(now + (settings.ProbeInterval * TimeoutMultiplier));
             if (_round.Next() is { } next)
             {
                 Start(next, context);
@@ -139,7 +139,7 @@ internal sealed class Prober(
         NodeId sender = from.Id;
         if (_late.OnAnswer(message.Sequence, sender, context.Now))
         {
-            int needed = (int)(_late.FindAllowance(context.Now) / settings.ProbeInterval);
+            int needed = (int)(_late.FindExplainableSilence(context.Now) / settings.ProbeInterval);
             LocalHealth = Math.Clamp(needed, LocalHealth, LocalHealthLimit);
         }
 
@@ -199,7 +199,7 @@ internal sealed class Prober(
         }
         else if (table.Find(message.Target) is { IsPresent: true } target && !_relays.IsFull)
         {
-            _relays.Start(from, message.Sequence, target, ++_sequence, RelayPatience, context);
+            _relays.Start(from, message.Sequence, target, ++_sequence, RelayTimeout, context);
         }
         else
         {
@@ -208,7 +208,7 @@ internal sealed class Prober(
     }
 
     /// <summary>Checks whether a member answers a direct ping. A missing answer raises no suspicion.</summary>
-    public void QueryLink(Member member, IProbeContext context) => _relays.StartForLink(member, RelayPatience, context);
+    public void QueryLink(Member member, IProbeContext context) => _relays.StartForLink(member, RelayTimeout, context);
 
     /// <summary>Records that data has arrived from a member, whose answer may be queued behind more data.</summary>
     public void OnData(NodeId sender)
@@ -226,17 +226,17 @@ internal sealed class Prober(
     /// <summary>Returns whether a silence proves nothing, because the answer may be queued in this process or on a
     /// saturated link.</summary>
     public bool IsExplained(TimeSpan silence, IProbeContext context) =>
-        context.Pace.Explains(silence) || silence < _late.FindAllowance(context.Now);
+        context.Lag.Explains(silence) || silence < _late.FindExplainableSilence(context.Now);
 
-    /// <inheritdoc cref="LateAnswers.IsUninformed"/>
-    public bool IsUninformed(MonotonicTime now) => _late.IsUninformed(now);
+    /// <inheritdoc cref="LateProbeAcks.LacksSamples"/>
+    public bool LacksSamples(MonotonicTime now) => _late.LacksSamples(now);
 
-    /// <inheritdoc cref="LateAnswers.OnObjection"/>
-    public void OnObjection(NodeId member, MonotonicTime now) => _late.OnObjection(member, now);
+    /// <inheritdoc cref="LateProbeAcks.OnRefutation"/>
+    public void OnMemberRefutation(NodeId member, MonotonicTime now) => _late.OnRefutation(member, now);
 
-    /// <inheritdoc cref="LateAnswers.FindPatience"/>
-    public int FindPatience(NodeId member, MonotonicTime now) =>
-        counters.Network.LateChunks.ShowFullLink(now, settings) ? LateAnswers.PatienceOnFullLinks : _late.FindPatience(member, now);
+    /// <inheritdoc cref="LateProbeAcks.FindTimeoutMultiplier"/>
+    public int FindTimeoutMultiplier(NodeId member, MonotonicTime now) =>
+        counters.Network.LateChunks.IsLinkSaturated(now, settings) ? LateProbeAcks.SaturatedLinkMultiplier : _late.FindTimeoutMultiplier(member, now);
 
     /// <summary>Drops what concerns a member that is gone.</summary>
     public void Forget(NodeId id)
@@ -246,7 +246,7 @@ internal sealed class Prober(
     }
 
     /// <summary>Worsens the local health, because others have suspected this node although it is running.</summary>
-    public void OnRefuted() => LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + 1);
+    public void OnSelfSuspected() => LocalHealth = Math.Min(LocalHealthLimit, LocalHealth + 1);
 
     /// <summary>Probes a member at once because the transport noticed something about it.</summary>
     public void Investigate(Member member, PeerSignal signal, IProbeContext context)
@@ -333,9 +333,9 @@ internal sealed class Prober(
 
     private bool IsProbed(Member member) => _probes.Exists(one => one.Target.Id == member.Id);
 
-    private Probe? Start(Member member, IProbeContext context) => Start(member, Patience, context);
+    private Probe? Start(Member member, IProbeContext context) => Start(member, TimeoutMultiplier, context);
 
-    private Probe? Start(Member member, int patience, IProbeContext context)
+    private Probe? Start(Member member, int timeoutMultiplier, IProbeContext context)
     {
         if (_probes.Count >= ProbeLimit || IsProbed(member))
         {
@@ -343,8 +343,8 @@ internal sealed class Prober(
         }
 
         // The first ping to a member waits for a connection, among the many that a new cluster opens.
-        bool hasMet = connected.HasMet(member.Id) || connected.Near.Contains(member.Id);
-        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, patience + (hasMet ? 0 : 1));
+        bool hasMet = connected.HasMet(member.Id) || connected.RecentlyProbed.Contains(member.Id);
+        Probe probe = new(++_sequence, member.ToPeer(), context.Now, settings, timeoutMultiplier + (hasMet ? 0 : 1));
         _probes.Add(probe);
         _late.OnPing(probe.Sequence, member.Id, context.Now);
         counters.ProbesSent++;
@@ -362,11 +362,11 @@ internal sealed class Prober(
             return;
         }
 
-        LastPromptProbe = probe.Started;
+        LastTimelyProbe = probe.Started;
         if (LocalHealth > 0)
         {
             LocalHealth /= 2;
-            _nextProbe = MonotonicTime.Min(_nextProbe, probe.Started + (settings.ProbeInterval * Patience));
+            _nextProbe = MonotonicTime.Min(_nextProbe, probe.Started + (settings.ProbeInterval * TimeoutMultiplier));
         }
     }
 
@@ -427,7 +427,7 @@ internal sealed class Prober(
         // A suspicion and its refutation cross a saturated link hundreds of times, and so cause further suspicions.
         // During congestion, the probe therefore uses up half of the extended time to refute before it raises a
         // suspicion.
-        if (!probe.IsRefused && probe.Overtime < context.FindCommonPatience() / 2)
+        if (!probe.IsRefused && probe.Overtime < context.FindExtendedSuspicionTimeout() / 2)
         {
             probe.Overtime += settings.ProbeInterval;
             probe.Postpone(context.Now);
@@ -440,7 +440,7 @@ internal sealed class Prober(
         // each is work for all members. There, the worsened local health also extends the current probe. The same
         // applies while chunks are transferred, which can saturate the link of a member that sends this node nothing.
         bool expectsLoad = table.IsLarge || context.Now < _chunks.TravelUntil;
-        if (expectsLoad && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(Patience))
+        if (expectsLoad && probe is { IsRefused: false, Helpers.Count: > 0 } && probe.TryExtend(TimeoutMultiplier))
         {
             return;
         }
@@ -468,7 +468,7 @@ internal sealed class Prober(
         {
             if (member is { Status: MemberStatus.Alive } && !IsProbed(member))
             {
-                Start(member, Math.Min(Patience, FollowUpPatience), context);
+                Start(member, Math.Min(TimeoutMultiplier, FollowUpIntervals), context);
                 return;
             }
 

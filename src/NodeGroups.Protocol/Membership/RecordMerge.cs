@@ -37,7 +37,7 @@ internal static class RecordMerge
             return MergeDecision.Reject;
         }
 
-        if (!MemberPrecedence.IsBelievable(
+        if (!MemberPrecedence.IsPlausible(
             received.Incarnation, current?.Incarnation ?? 0, isNew: isFirstHand || current is null))
         {
             return received.Incarnation <= MemberPrecedence.IncarnationLimit

@@ -33,15 +33,15 @@ internal sealed class SeedNodes(MachineSettings settings)
     private readonly Dictionary<NodeAddress, SeedState> _states = [];
     private readonly TimeSpan _wait = TimeSpan.Min(settings.JoinTimeout / 2, LongestWait);
     private bool _isSeed = settings.IsSeed || settings.Seeds.Contains(settings.Address);
-    private bool _areFound;
+    private bool _areDiscovered;
     private int _contacted;
     private ReportSeedLookUp _lookUp = new(IsComplete: true, Listed: []);
-    private Finding _finding;
+    private ClusterEvidence _finding;
     private MonotonicTime _due = MonotonicTime.Never;
     private MonotonicTime _dueInDoubt = MonotonicTime.Never;
 
     /// <summary>What the look-ups and dials together say about a running cluster.</summary>
-    private enum Finding
+    private enum ClusterEvidence
     {
         /// <summary>Nothing indicates a running cluster. A configured IP address may be silent, because it can be
         /// configured before its machine runs.</summary>
@@ -61,10 +61,10 @@ internal sealed class SeedNodes(MachineSettings settings)
     public bool AreNone => _others.Count == 0 && !_isSeed && !settings.AwaitsSeeds;
 
     /// <summary>When this node starts a cluster alone if no other has answered.</summary>
-    public MonotonicTime LoneStart => _finding switch
+    public MonotonicTime StartAloneAt => _finding switch
     {
-        Finding.NoCluster when _isSeed => _due,
-        Finding.InDoubt when _isSeed => MonotonicTime.Max(_due, _dueInDoubt),
+        ClusterEvidence.NoCluster when _isSeed => _due,
+        ClusterEvidence.InDoubt when _isSeed => MonotonicTime.Max(_due, _dueInDoubt),
         _ => MonotonicTime.Never,
     };
 
@@ -89,12 +89,12 @@ internal sealed class SeedNodes(MachineSettings settings)
     public void EndWait(MonotonicTime now) => _due = now;
 
     /// <summary>Restarts the wait for a seed node at the given time.</summary>
-    public void PostponeLoneStart(MonotonicTime from) => _due = MonotonicTime.Max(_due, from + _wait);
+    public void PostponeStartAlone(MonotonicTime from) => _due = MonotonicTime.Max(_due, from + _wait);
 
     /// <summary>Restarts the wait if this process is lagging, and may not have read a seed node's answer yet.</summary>
-    public void PostponeIfLate(OwnPace pace, MonotonicTime now)
+    public void PostponeIfLate(ProcessLag lag, MonotonicTime now)
     {
-        if (pace.Explains(_wait) && _others.Exists(MayHaveNode))
+        if (lag.Explains(_wait) && _others.Exists(MayHaveNode))
         {
             OnSuspended(now);
         }
@@ -118,9 +118,9 @@ internal sealed class SeedNodes(MachineSettings settings)
             _answers.Remove(former);
         }
 
-        if (!_areFound && seeds.Count > 0)
+        if (!_areDiscovered && seeds.Count > 0)
         {
-            _areFound = true;
+            _areDiscovered = true;
 
             // A seed node that has waited for this lookup must still start within its join timeout.
             _due = _isSeed ? MonotonicTime.Min(now + _wait, _dueInDoubt) : now + _wait;
@@ -157,7 +157,7 @@ internal sealed class SeedNodes(MachineSettings settings)
     /// rather than configured.</summary>
     public List<NodeAddress> TakeFew(List<NodeAddress> missing, int count = ContactLimit)
     {
-        if (!_areFound || missing.Count <= count)
+        if (!_areDiscovered || missing.Count <= count)
         {
             return missing;
         }
@@ -186,7 +186,7 @@ internal sealed class SeedNodes(MachineSettings settings)
             return;
         }
 
-        _states[address] = Follow(StateOf(address), signal);
+        _states[address] = NextState(StateOf(address), signal);
         _finding = Judge();
         if (signal == PeerSignal.Self)
         {
@@ -196,18 +196,18 @@ internal sealed class SeedNodes(MachineSettings settings)
             if (!_isSeed && !isUnique)
             {
                 // The name may have been unknown until now, and others may just have found it, too.
-                PostponeLoneStart(now);
+                PostponeStartAlone(now);
             }
 
             _isSeed = true;
-            if (isUnique && _others.Remove(address) && _others.Count == 0 && !_areFound && !settings.AwaitsSeeds)
+            if (isUnique && _others.Remove(address) && _others.Count == 0 && !_areDiscovered && !settings.AwaitsSeeds)
             {
                 _due = now;
             }
         }
     }
 
-    private static SeedState Follow(SeedState state, PeerSignal signal) => signal switch
+    private static SeedState NextState(SeedState state, PeerSignal signal) => signal switch
     {
         PeerSignal.Rejected => SeedState.Refusing,
         PeerSignal.Self => SeedState.Own,
@@ -220,14 +220,14 @@ internal sealed class SeedNodes(MachineSettings settings)
         _ => SeedState.Silent,
     };
 
-    private Finding Judge()
+    private ClusterEvidence Judge()
     {
         if (_states.Any(seed => seed.Value == SeedState.Refusing && IsTrusted(seed.Key)))
         {
-            return Finding.Refused;
+            return ClusterEvidence.Refused;
         }
 
-        return _lookUp.IsComplete && !_lookUp.Listed.Any(MayHaveNode) ? Finding.NoCluster : Finding.InDoubt;
+        return _lookUp.IsComplete && !_lookUp.Listed.Any(MayHaveNode) ? ClusterEvidence.NoCluster : ClusterEvidence.InDoubt;
 
         // A rejection at a self-registered address proves nothing, because any other program may have the port by now.
         bool IsTrusted(NodeAddress seed) => settings.Listing == SeedListing.None || settings.Seeds.Contains(seed);

@@ -1,7 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Decides when a running member contacts the addresses of absent seed nodes. A restarted seed node may know
-/// no running member, so the cluster has to find it during its <see cref="ListeningPhase"/>.</summary>
+/// no running member, so the cluster has to find it during its <see cref="DiscoveryWait"/>.</summary>
 /// <remarks>
 /// For five minutes after a seed node has gone, a restart is likely, and all members share the search. After that, only
 /// the member with the smallest ID searches, and only while no seed node is present through which the new process could
@@ -13,7 +13,7 @@ internal sealed class SeedSearch(MachineSettings settings, SeedNodes seeds, Dete
     /// often.</summary>
     private const int Searchers = 8;
 
-    private static readonly TimeSpan s_restartTime = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_sharedSearchDuration = TimeSpan.FromMinutes(5);
 
     private MonotonicTime _sharedUntil = MonotonicTime.Zero;
 
@@ -26,7 +26,7 @@ internal sealed class SeedSearch(MachineSettings settings, SeedNodes seeds, Dete
     {
         if (seeds.Contains(member))
         {
-            _sharedUntil = now + s_restartTime;
+            _sharedUntil = now + s_sharedSearchDuration;
         }
 
         Resume(table, now);

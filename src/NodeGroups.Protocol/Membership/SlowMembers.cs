@@ -31,7 +31,7 @@ internal sealed class SlowMembers(MembershipState state)
     private readonly Dictionary<NodeId, History> _histories = [];
 
     /// <summary>The members with evidence of slowness, in the order in which the evidence arrived.</summary>
-    private readonly List<NodeId> _accused = [];
+    private readonly List<NodeId> _candidates = [];
 
     /// <summary>The slow members. Immutable, and replaced only when they change. Other threads may read a slightly old
     /// value.</summary>
@@ -53,7 +53,7 @@ internal sealed class SlowMembers(MembershipState state)
     public void OnProbed(NodeId member, TimeSpan? roundTrip)
     {
         // If this process is lagging, all answers seem late.
-        if (state.Pace == default)
+        if (state.Lag == default)
         {
             Record(member, roundTrip);
         }
@@ -66,11 +66,11 @@ internal sealed class SlowMembers(MembershipState state)
     public void OnReport(NodeId member)
     {
         // A slow node has no reason to prefer itself, and probably shares its machine or its load with the member.
-        if (!state.Pace.IsSlow && state.Table.Find(member) is { IsPresent: true })
+        if (!state.Lag.IsSlow && state.Table.Find(member) is { IsPresent: true })
         {
             // Many processes are busy once, while they compile their code. A probation for that first report would
             // leave the load of a whole deployment to the last old instance.
-            Accuse(member, probation: IsFirstSpell(member) ? 0 : ProbationIntervals);
+            MarkSlow(member, probation: IsFirstSlowPeriod(member) ? 0 : ProbationIntervals);
             Update();
         }
     }
@@ -79,13 +79,13 @@ internal sealed class SlowMembers(MembershipState state)
     /// period.</summary>
     public void OnReturned(NodeId member)
     {
-        Accuse(member, ProbationIntervals);
+        MarkSlow(member, ProbationIntervals);
         Update();
     }
 
     public void OnGone(NodeId member)
     {
-        _accused.Remove(member);
+        _candidates.Remove(member);
         _histories.Remove(member);
         Update();
     }
@@ -93,7 +93,7 @@ internal sealed class SlowMembers(MembershipState state)
     /// <summary>Drops the histories of members that are no longer in the member table.</summary>
     public void Forget()
     {
-        _accused.RemoveAll(member => state.Table.Find(member) is null);
+        _candidates.RemoveAll(member => state.Table.Find(member) is null);
         foreach (NodeId member in _histories.Keys.Where(member => state.Table.Find(member) is null))
         {
             _histories.Remove(member);
@@ -116,7 +116,7 @@ internal sealed class SlowMembers(MembershipState state)
         history.Late = (byte)((history.Late << 1) | (isLate ? 1 : 0));
         if (isLate && BitOperations.PopCount(history.Late) >= LateProbes)
         {
-            Accuse(member, ProbationIntervals);
+            MarkSlow(member, ProbationIntervals);
         }
     }
 
@@ -142,32 +142,32 @@ internal sealed class SlowMembers(MembershipState state)
         return history;
     }
 
-    private bool IsFirstSpell(NodeId member) => HistoryOf(member).Spells == (_accused.Contains(member) ? 1 : 0);
+    private bool IsFirstSlowPeriod(NodeId member) => HistoryOf(member).SlowPeriods == (_candidates.Contains(member) ? 1 : 0);
 
-    private void Accuse(NodeId member, int probation)
+    private void MarkSlow(NodeId member, int probation)
     {
         // Within two rounds, the member is probed again.
         int intervals = Math.Max(probation, 2 * ProbedCount);
         History history = HistoryOf(member);
         history.SlowUntil = MonotonicTime.Max(history.SlowUntil, state.Now + (state.Settings.ProbeInterval * intervals));
-        if (!_accused.Contains(member))
+        if (!_candidates.Contains(member))
         {
-            history.Spells++;
-            _accused.Add(member);
+            history.SlowPeriods++;
+            _candidates.Add(member);
         }
     }
 
     private void Update()
     {
-        if (_accused.Count == 0 && Current.Length == 0)
+        if (_candidates.Count == 0 && Current.Length == 0)
         {
             return;
         }
 
-        _accused.RemoveAll(member => _histories[member].SlowUntil <= state.Now);
+        _candidates.RemoveAll(member => _histories[member].SlowUntil <= state.Now);
 
         // If most members are late, there is none to prefer.
-        NodeId[] slow = 2 * _accused.Count > ProbedCount + 1 ? [] : [.. _accused];
+        NodeId[] slow = 2 * _candidates.Count > ProbedCount + 1 ? [] : [.. _candidates];
         if (!slow.SequenceEqual(Current))
         {
             Current = slow;
@@ -192,7 +192,7 @@ internal sealed class SlowMembers(MembershipState state)
         public MonotonicTime SlowUntil { get; set; }
 
         /// <summary>How often the member has become slow.</summary>
-        public int Spells { get; set; }
+        public int SlowPeriods { get; set; }
 
         public void OnAnswered(TimeSpan roundTrip, MonotonicTime now)
         {

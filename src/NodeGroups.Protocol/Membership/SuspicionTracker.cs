@@ -72,7 +72,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
             return;
         }
 
-        suspicion.IsHearsay = false;
+        suspicion.IsUnconfirmed = false;
         MonotonicTime deadline = suspicion.Started + Timeout(members, confirmations);
         // Other suspected members may have crashed, too, and then none of them can confirm.
         if (hard && refusals >= RefusalsNeeded(members - (Count - 1)))
@@ -93,7 +93,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     {
         foreach (Suspicion suspicion in _suspicions.Values)
         {
-            suspicion.IsHearsay = true;
+            suspicion.IsUnconfirmed = true;
             Restart(suspicion.Id, now, members);
         }
     }
@@ -119,7 +119,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
     }
 
     /// <summary>Returns whether a member is under suspicion, although no probe of this node has failed.</summary>
-    public bool IsHearsay(NodeId id) => Find(id) is { IsHearsay: true };
+    public bool IsUnconfirmed(NodeId id) => Find(id) is { IsUnconfirmed: true };
 
     /// <summary>Returns how long a suspected member has been silent. Returns null if the member is not suspected, or if
     /// its port is closed, which no delay can explain.</summary>
@@ -151,7 +151,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
         _deadlines.Add(suspicion);
     }
 
-    private sealed class Suspicion(NodeId id, long order) : Deadlined
+    private sealed class Suspicion(NodeId id, long order) : DeadlineItem
     {
         public NodeId Id { get; } = id;
 
@@ -161,7 +161,7 @@ internal sealed class SuspicionTracker(MembershipSettings settings)
 
         public TimeSpan Overtime { get; set; }
 
-        public bool IsHearsay { get; set; } = true;
+        public bool IsUnconfirmed { get; set; } = true;
 
         /// <summary>Whether refused connections have shortened the suspicion.</summary>
         public bool IsRefused { get; set; }

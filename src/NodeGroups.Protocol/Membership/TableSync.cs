@@ -4,7 +4,7 @@ namespace NodeGroups.Protocol.Membership;
 /// with lost members, and periodically to repair missed updates.</summary>
 /// <remarks>In a large cluster, a regular comparison starts with a hash, and ends there if the tables are
 /// equal.</remarks>
-internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPhase startup, ForeignNodes foreign)
+internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPhase startup, ForeignClusterFilter foreign)
 {
     /// <summary>The sequence of a ping that finds out who listens at an address; probes count up from 1.</summary>
     private const uint Discovery = uint.MaxValue;
@@ -17,7 +17,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// table.</summary>
     private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(5);
 
-    private readonly SyncServer _server = new(state.Settings);
+    private readonly SyncThrottle _server = new(state.Settings);
     private MonotonicTime _next = MonotonicTime.Never;
     private TimeSpan _pause;
     private MonotonicTime _lastMessage = MonotonicTime.Zero;
@@ -25,7 +25,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
     public MonotonicTime NextDeadline => MonotonicTime.Min(
-        MonotonicTime.Min(_next, _server.NextDeadline), MonotonicTime.Min(joiner.NextAttempt, joiner.LoneStart));
+        MonotonicTime.Min(_next, _server.NextDeadline), MonotonicTime.Min(joiner.NextAttempt, joiner.StartAloneAt));
 
     /// <summary>Returns whether a message is the ping of <see cref="Discover"/> or its answer, rather than part of a
     /// probe.</summary>
@@ -54,12 +54,12 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
             Discover(seed);
         }
 
-        if (joiner.LoneStart <= state.Now)
+        if (joiner.StartAloneAt <= state.Now)
         {
-            joiner.Seeds.PostponeIfLate(state.Pace, state.Now);
+            joiner.Seeds.PostponeIfLate(state.Lag, state.Now);
         }
 
-        if (joiner.LoneStart <= state.Now)
+        if (joiner.StartAloneAt <= state.Now)
         {
             OnJoined(joiner.StartAlone() ? ProtocolNoticeKind.StartedAlone : ProtocolNoticeKind.Began);
         }
@@ -135,7 +135,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     {
         if (isLast && joiner.Complete(state.Now))
         {
-            state.EntranceId = from.Id;
+            state.AdmittingSeedId = from.Id;
             startup.OnJoined(from);
             OnJoined(ProtocolNoticeKind.Joined);
         }
@@ -168,7 +168,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
 
     /// <summary>Returns whether a message is the ping of another cluster's <see cref="Search"/>.</summary>
     public bool IsForeignSearch(NodeId sender, MembershipMessage message) =>
-        message is Ping { Sequence: Discovery } && foreign.TakeSearcher(sender);
+        message is Ping { Sequence: Discovery } && foreign.TakeForeignSender(sender);
 
     /// <summary>Returns whether a message answers <see cref="Discover"/>. If its sender is not a present member, this
     /// node sends it the table.</summary>
@@ -235,7 +235,7 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// </summary>
     private Peer? DrawPartner()
     {
-        Member? connected = state.Connected is { Count: < ConnectedPeers.Enough } or { Near.AreEnough: true }
+        Member? connected = state.Connected is { Count: < ConnectedPeers.EnoughConnections } or { RecentlyProbed.AreEnough: true }
             ? state.Table.Find(state.Connected.Draw(state.Random))
             : null;
         return connected is { IsPresent: true }

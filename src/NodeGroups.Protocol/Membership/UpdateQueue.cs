@@ -7,10 +7,10 @@ internal sealed class UpdateQueue
     /// <summary>The maximum number of records in a message.</summary>
     public const int RecordsPerMessage = 64;
 
-    private static readonly Comparer<Item> s_byTurn = Comparer<Item>.Create(static (left, right) =>
+    private static readonly Comparer<Item> s_bySendOrder = Comparer<Item>.Create(static (left, right) =>
         left.Sent != right.Sent ? left.Sent.CompareTo(right.Sent) : right.Order.CompareTo(left.Order));
 
-    private readonly SortedSet<Item> _items = new(s_byTurn);
+    private readonly SortedSet<Item> _items = new(s_bySendOrder);
     private readonly Dictionary<NodeId, Item> _byId = [];
     private long _order;
 
@@ -36,12 +36,12 @@ internal sealed class UpdateQueue
     /// <remarks>Records sent often enough leave the queue. The first record is taken whatever its size.</remarks>
     /// <param name="receivers">The number of receivers.</param>
     /// <param name="sendLimit">How often to send each change in total.</param>
-    /// <param name="beside">A record that the message carries anyway, or null. Its size counts toward the
+    /// <param name="alsoCarried">A record that the message carries anyway, or null. Its size counts toward the
     /// limit.</param>
     /// <param name="fewerThan">Takes only changes that have been sent fewer times.</param>
-    public Member[] Take(int receivers, int sendLimit, Member? beside = null, int fewerThan = int.MaxValue)
+    public Member[] Take(int receivers, int sendLimit, Member? alsoCarried = null, int fewerThan = int.MaxValue)
     {
-        Item[] taken = [.. TakeThatFit(beside).TakeWhile(item => item.Sent < fewerThan)];
+        Item[] taken = [.. TakeThatFit(alsoCarried).TakeWhile(item => item.Sent < fewerThan)];
         foreach (Item item in taken)
         {
             _items.Remove(item);
@@ -83,13 +83,13 @@ internal sealed class UpdateQueue
         _byId.Clear();
     }
 
-    private IEnumerable<Item> TakeThatFit(Member? beside)
+    private IEnumerable<Item> TakeThatFit(Member? alsoCarried)
     {
-        int bytes = beside is null ? 0 : RecordSize.Of(beside);
-        return _items.Take(RecordsPerMessage).TakeWhile((item, place) =>
+        int bytes = alsoCarried is null ? 0 : RecordSize.Of(alsoCarried);
+        return _items.Take(RecordsPerMessage).TakeWhile((item, index) =>
         {
             bytes += RecordSize.Of(item.Member);
-            return bytes <= RecordSize.BytesPerMessage || (place == 0 && beside is null);
+            return bytes <= RecordSize.BytesPerMessage || (index == 0 && alsoCarried is null);
         });
     }
 

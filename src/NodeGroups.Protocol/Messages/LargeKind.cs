@@ -16,6 +16,6 @@ internal static class LargeKind
         kind == RumorKind.Invocation ? RumorKind.LargeInvocation : RumorKind.LargeMessage;
 
     /// <summary>Gets the kind of the payload from the kind of its description.</summary>
-    public static RumorKind Base(RumorKind kind) =>
+    public static RumorKind PayloadKindOf(RumorKind kind) =>
         kind == RumorKind.LargeInvocation ? RumorKind.Invocation : RumorKind.Message;
 }

@@ -3,7 +3,7 @@ namespace NodeGroups.Protocol.Calls;
 /// <summary>
 /// The base class of items in a <see cref="DeadlineHeap{T}"/>. An item stores its deadline and its index in the heap.
 /// </summary>
-internal abstract class Deadlined
+internal abstract class DeadlineItem
 {
     /// <summary>Gets or sets the deadline; set it only while the item is in no heap.</summary>
     public MonotonicTime Deadline { get; set; }
@@ -19,7 +19,7 @@ internal abstract class Deadlined
 /// preceding operations, so simulated runs are repeatable.
 /// </remarks>
 internal sealed class DeadlineHeap<T>
-    where T : Deadlined
+    where T : DeadlineItem
 {
     private readonly List<T> _items = [];
 

@@ -22,5 +22,5 @@ internal static class GroupSize
     /// Returns whether only a publisher's neighbours acknowledge its messages. Acknowledgements from all members would
     /// need a connection to each member.
     /// </summary>
-    public static bool HasReceiptsOfNeighboursOnly(int members) => members > 256;
+    public static bool HasAcksOfNeighboursOnly(int members) => members > 256;
 }

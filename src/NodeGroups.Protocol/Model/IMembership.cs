@@ -6,7 +6,7 @@ namespace NodeGroups.Protocol;
 internal interface IMembership
 {
     /// <summary>Gets how far this node's process lags in running timers and queued work.</summary>
-    OwnPace Pace { get; }
+    ProcessLag Lag { get; }
 
     /// <summary>Returns whether a node is a current or recent member of the cluster.</summary>
     bool IsKnown(NodeId node);
@@ -18,7 +18,7 @@ internal interface IMembership
     bool IsSlow(NodeId member);
 
     /// <summary>Returns the shortest round trip to a member; zero if none is known.</summary>
-    TimeSpan FindDistance(NodeId member);
+    TimeSpan FindShortestRoundTrip(NodeId member);
 
     /// <summary>
     /// Returns whether a full link or this node's own lag can explain a member's silence of the given length.

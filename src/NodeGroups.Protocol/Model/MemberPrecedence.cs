@@ -31,9 +31,9 @@ internal static class MemberPrecedence
     /// <summary>
     /// Returns whether a received incarnation is plausible. The caller must drop an implausible record.
     /// </summary>
-    /// <param name="heard">The received incarnation.</param>
+    /// <param name="received">The received incarnation.</param>
     /// <param name="recorded">The present incarnation, or 0 if the member is new.</param>
     /// <param name="isNew">Whether the member is new.</param>
-    public static bool IsBelievable(uint heard, uint recorded, bool isNew) =>
-        heard <= IncarnationLimit && (isNew || heard <= recorded || heard - recorded <= JumpLimit);
+    public static bool IsPlausible(uint received, uint recorded, bool isNew) =>
+        received <= IncarnationLimit && (isNew || received <= recorded || received - recorded <= JumpLimit);
 }

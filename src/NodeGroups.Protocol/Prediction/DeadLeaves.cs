@@ -28,7 +28,7 @@ internal sealed class DeadLeaves
     /// <param name="nodes">All nodes, at least 1.</param>
     /// <param name="dead">How many of them are dead: 0 to <paramref name="nodes"/> − 1.</param>
     /// <param name="children">The children of an inner node, at least 1.</param>
-    public static double Chance(int nodes, int dead, int children)
+    public static double Probability(int nodes, int dead, int children)
     {
         if (dead == 0 || dead == nodes - 1)
         {

@@ -27,13 +27,13 @@ internal static class DigestEstimate
         GossipDelays delays = new(settings, new LatencyEstimate(2 * latency, deviation));
         MissingRumors missing = new(settings, delays);
         DeterministicRandom random = new(1);
-        double heard = (1 - conditions.Loss) * live / members;
+        double arrivalShare = (1 - conditions.Loss) * live / members;
         double digests = 0;
         for (int i = 0; i < Samples; i++)
         {
             RepairSchedule schedule = new(settings, delays, missing, random);
             schedule.OnRumor(hops: 0, members: 1, MonotonicTime.Zero);
-            digests += CountToIdle(schedule, MonotonicTime.Zero, heard, latency, settings, random);
+            digests += CountToIdle(schedule, MonotonicTime.Zero, arrivalShare, latency, settings, random);
         }
 
         return digests / Samples;
@@ -42,33 +42,33 @@ internal static class DigestEstimate
     /// <summary>Runs a node's schedule until it reaches the idle interval, and counts its digests.</summary>
     /// <param name="schedule">The schedule.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="heard">The share of peers' digests that arrive here. Each peer sends as many as this node.</param>
+    /// <param name="arrivalShare">The share of peers' digests that arrive here. Each peer sends as many as this node.</param>
     /// <param name="lag">The delay between this node's digest and the arrival of a peer's digest.</param>
     /// <param name="settings">The timing of repair.</param>
     /// <param name="random">Decides which digests arrive.</param>
     public static long CountToIdle(
         RepairSchedule schedule,
         MonotonicTime now,
-        double heard,
+        double arrivalShare,
         TimeSpan lag,
         GossipSettings settings,
         DeterministicRandom random)
     {
         TimeSpan idle = settings.IdleRepairInterval * 0.9;
-        Queue<MonotonicTime> underway = new();
+        Queue<MonotonicTime> inFlight = new();
         long digests = 0;
         while (schedule.Next - now < idle)
         {
             digests++;
             now = MonotonicTime.Max(now, schedule.Next);
-            if (random.NextDouble() < heard)
+            if (random.NextDouble() < arrivalShare)
             {
-                underway.Enqueue(now + lag);
+                inFlight.Enqueue(now + lag);
             }
 
-            while (underway.TryPeek(out MonotonicTime arrival) && arrival <= now)
+            while (inFlight.TryPeek(out MonotonicTime arrival) && arrival <= now)
             {
-                underway.Dequeue();
+                inFlight.Dequeue();
                 schedule.OnDigest();
             }
 

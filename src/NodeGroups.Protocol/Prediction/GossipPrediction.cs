@@ -88,12 +88,12 @@ internal sealed record GossipPrediction
     {
         double copies = RingEstimate.DistinctSuccessors(members - 1, rings);
         int sent = (int)Math.Round(copies);
-        double confirmed = (1 - loss) * (1 - loss) * (live - 1) / (members - 1);
+        double acknowledged = (1 - loss) * (1 - loss) * (live - 1) / (members - 1);
         double ways = rings < members - 1 ? 1 : 0;
         double chance = 0;
         for (int count = 0; 2 * count < rings && count <= sent; count++)
         {
-            chance += ways * Math.Pow(confirmed, count) * Math.Pow(1 - confirmed, sent - count);
+            chance += ways * Math.Pow(acknowledged, count) * Math.Pow(1 - acknowledged, sent - count);
             ways *= (sent - count) / (count + 1.0);
         }
 

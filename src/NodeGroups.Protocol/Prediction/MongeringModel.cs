@@ -84,7 +84,7 @@ internal static class MongeringModel
             return 1;
         }
 
-        return SpreadMath.Settle(extinct =>
+        return SpreadMath.FindFixedPoint(extinct =>
         {
             double once = Math.Pow(1 - arrival + (arrival * extinct), fanout);
             return usesCoin ? once * (1 - stays) / (1 - (stays * once)) : Math.Pow(once, rounds);

@@ -13,13 +13,13 @@ internal static class PushModel
         SpreadMath.Check(nodes, live, fanout, loss);
         double missed = SpreadMath.Missed(nodes, fanout, loss);
         double LeftOut(double leftOut) => Math.Exp(live * (1 - leftOut) * Math.Log(missed));
-        double coverage = 1 - SpreadMath.Settle(LeftOut);
+        double coverage = 1 - SpreadMath.FindFixedPoint(LeftOut);
         IReadOnlyList<double>? sizes = nodes <= PushChain.NodeLimit && fanout <= ChainFanoutLimit
             ? PushChain.FinalSizes(nodes, live, fanout, loss)
             : null;
         double reliability = sizes?[live] ?? Math.Exp(-live * Math.Pow(missed, live - 1));
         double arrival = (1 - loss) * live / nodes;
-        double extinction = SpreadMath.Settle(extinct => Math.Pow(1 - arrival + (arrival * extinct), fanout));
+        double extinction = SpreadMath.FindFixedPoint(extinct => Math.Pow(1 - arrival + (arrival * extinct), fanout));
         double informed = sizes?.Select((chance, size) => chance * size).Sum() / live
             ?? (coverage * (1 - extinction)) + (extinction / live);
         return new SpreadEstimate(

@@ -57,7 +57,7 @@ internal readonly record struct RingEstimate(
             leftOut = next;
         }
 
-        double extinct = SpreadMath.Settle(chance => Math.Pow(1 - toLive + (toLive * chance), rings));
+        double extinct = SpreadMath.FindFixedPoint(chance => Math.Pow(1 - toLive + (toLive * chance), rings));
         double extinction = Math.Pow(1 - toLive + (toLive * extinct), first);
         (double reliability, double coverage) = live <= RingChain.LiveLimit && rings <= RingChain.RingLimit
             ? RingChain.Run(live, rings, first, first >= peers, Missed)

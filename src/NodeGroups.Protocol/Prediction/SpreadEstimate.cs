@@ -209,7 +209,7 @@ public sealed record SpreadEstimate(
 
         // All nodes are reached if no copy between live nodes is lost and no dead node has a live descendant. One node
         // is reached if all its ancestors are alive and no copy on its path is lost.
-        double reliability = Math.Pow(arrival, live - 1) * DeadLeaves.Chance(nodes, nodes - live, children);
+        double reliability = Math.Pow(arrival, live - 1) * DeadLeaves.Probability(nodes, nodes - live, children);
         return new SpreadEstimate(reliability, expected / live, 0, depth, sends / live);
     }
 

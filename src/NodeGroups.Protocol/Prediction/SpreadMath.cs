@@ -48,7 +48,7 @@ internal static class SpreadMath
         nodes > 1 ? 1 - ((1 - loss) * fanout / (nodes - 1)) : 1;
 
     /// <summary>Iterates an increasing map from 0 to its least fixed point.</summary>
-    public static double Settle(Func<double, double> map)
+    public static double FindFixedPoint(Func<double, double> map)
     {
         double value = 0;
         for (int i = 0; i < RoundLimit; i++)

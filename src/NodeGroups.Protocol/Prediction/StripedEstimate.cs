@@ -32,7 +32,7 @@ internal readonly record struct StripedEstimate(int Stripes, int Depth, double B
         int inner = ((count - stripes) / stripes) + 1;
         int children = (count - 1 + inner - 1) / inner;
         int depth = 1;
-        for (long place = count - 1; place > 0; place = (place - 1) * inner / (count - 1))
+        for (long position = count - 1; position > 0; position = (position - 1) * inner / (count - 1))
         {
             depth++;
         }
@@ -59,7 +59,7 @@ internal readonly record struct StripedEstimate(int Stripes, int Depth, double B
         double complete = 0;
         for (int i = 0; i < sampled; i++)
         {
-            (int above, long hops) = WayTo((int)((long)i * count / sampled), used, count);
+            (int above, long hops) = RouteTo((int)((long)i * count / sampled), used, count);
             complete += NoneDead(above, count - 1, dead) * Math.Pow(1 - loss, hops) / sampled;
         }
 
@@ -90,14 +90,14 @@ internal readonly record struct StripedEstimate(int Stripes, int Depth, double B
     /// <summary>
     /// Counts a position's ancestors in all stripes, and the total hops of all chunks to that position.
     /// </summary>
-    private (int Above, long Hops) WayTo(int place, int used, int count)
+    private (int Above, long Hops) RouteTo(int position, int used, int count)
     {
         int above = 0;
         long hops = 0;
         for (int stripe = 0; stripe < used; stripe++)
         {
             int depth = 1;
-            for (int at = place; (at = StripePlan.ParentOf(at, stripe, Stripes, count)) >= 0; depth++)
+            for (int at = position; (at = StripePlan.ParentOf(at, stripe, Stripes, count)) >= 0; depth++)
             {
                 above++;
             }

@@ -5,7 +5,7 @@ namespace NodeGroups.Gossip;
 /// <summary>Computes the delays and timeouts of gossip repair as multiples of the measured network latency, with the
 /// settings as minimums.</summary>
 /// <remarks>Before the first measurement, the latency is <see cref="GossipSettings.InitialLatency"/>.</remarks>
-internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate latency, Func<OwnPace>? readPace = null)
+internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate latency, Func<ProcessLag>? readLag = null)
 {
     private (int Members, double Hops) _reach;
 
@@ -23,11 +23,11 @@ internal sealed class GossipDelays(GossipSettings settings, LatencyEstimate late
     public TimeSpan Pull => TimeSpan.Max(settings.MinimumPullDelay, Bound / 8);
 
     /// <summary>Gets the shortest timeout for the reply to a pull: a little more than a round trip.</summary>
-    public TimeSpan Answer => TimeSpan.Max(settings.RepairInterval / 4, (2 * Mean) + (Bound / 4));
+    public TimeSpan ReplyTimeout => TimeSpan.Max(settings.RepairInterval / 4, (2 * Mean) + (Bound / 4));
 
     /// <summary>Gets how long a reply may be queued inside this process while the process lags. The limit leaves time
     /// for several requests while members retain a rumor.</summary>
-    public TimeSpan InProcess => TimeSpan.Min(readPace?.Invoke().Allowance ?? TimeSpan.Zero, settings.Retention / 8);
+    public TimeSpan InProcess => TimeSpan.Min(readLag?.Invoke().Allowance ?? TimeSpan.Zero, settings.Retention / 8);
 
     /// <summary>Gets the longest time between rounds of repair while new rumors arrive.</summary>
     public TimeSpan RepairInterval => TimeSpan.Max(settings.RepairInterval, 4 * Bound);

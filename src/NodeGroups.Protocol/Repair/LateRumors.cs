@@ -12,7 +12,7 @@ internal sealed class LateRumors
     private const int Limit = 32_768;
     private const int UsualCapacity = 1024;
     private const double LateShare = 0.25;
-    private const double PromptShare = 0.125;
+    private const double RecoveredShare = 0.125;
     private readonly Queue<(NodeId Origin, ulong Sequence, double Since)> _missing = new();
     private double _stored;
     private bool _isAny;
@@ -53,14 +53,14 @@ internal sealed class LateRumors
             _missing.TrimExcess();
         }
 
-        _isAny = HasMissed(_isAny ? PromptShare : LateShare);
+        _isAny = HasMissed(_isAny ? RecoveredShare : LateShare);
         return _isAny;
     }
 
     /// <summary>Forgets the late rumors, because they do not arrive.</summary>
     public void Abandon()
     {
-        while (HasMissed(PromptShare))
+        while (HasMissed(RecoveredShare))
         {
             _missing.Dequeue();
         }

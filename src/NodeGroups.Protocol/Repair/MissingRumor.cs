@@ -55,14 +55,14 @@ internal struct MissingRumor
     public bool HasArrived;
 
     /// <summary>Whether the last request got a reply.</summary>
-    public bool WasAnswered;
+    public bool HasReply;
 
     /// <summary>Gets the number of peers from which the rumor can be requested: its known holders and its
     /// origin.</summary>
     public readonly int Sources => _holders + 1;
 
     /// <summary>Returns whether a peer's copy is the reply to the last request.</summary>
-    public readonly bool IsAnsweredBy(NodeId peer) => Requests > 0 && RequestedFrom == peer && !WasAnswered;
+    public readonly bool IsReplyFrom(NodeId peer) => Requests > 0 && RequestedFrom == peer && !HasReply;
 
     /// <summary>Records a request.</summary>
     public void AddRequest(NodeId holder, MonotonicTime now) =>
@@ -108,7 +108,7 @@ internal struct MissingRumor
 
         Span<NodeId> sources = [_first, _second, _third, default];
         sources[_holders] = origin;
-        int turn = (Requests + skipped) % Sources;
+        int remaining = (Requests + skipped) % Sources;
         int slow = 0;
         foreach (NodeId source in sources[..Sources])
         {
@@ -116,12 +116,12 @@ internal struct MissingRumor
             {
                 sources[slow++] = source;
             }
-            else if (turn-- == 0)
+            else if (remaining-- == 0)
             {
                 return source;
             }
         }
 
-        return sources[turn];
+        return sources[remaining];
     }
 }

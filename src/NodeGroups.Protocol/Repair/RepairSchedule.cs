@@ -27,11 +27,11 @@ internal sealed class RepairSchedule(
     GossipSettings settings, GossipDelays delays, MissingRumors missing, DeterministicRandom random)
 {
     private const ulong FirstRounds = 8;
-    private const ulong PromptRounds = 12;
+    private const ulong UnthrottledRounds = 12;
     private const ulong ManyDigests = 1UL << 32;
     private const int QuickShare = 20;
     private const int Stretch = 10;
-    private static readonly TimeSpan s_lossMemory = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_lossRetention = TimeSpan.FromSeconds(3);
 
     /// <summary>The schedule is never relaxed if the application has set the first delay.</summary>
     private readonly bool _mayRelax = settings.FirstRepairDelay == GossipSettings.UsualFirstRepairDelay;
@@ -40,7 +40,7 @@ internal sealed class RepairSchedule(
     private readonly bool _mayStretch = settings.RepairInterval == GossipSettings.UsualRepairInterval;
     private MonotonicTime _quickUntil = MonotonicTime.Zero;
     private MonotonicTime _pausedUntil = MonotonicTime.Zero;
-    private Pace _pace;
+    private Intervals _intervals;
     private TimeSpan _delay;
     private ulong _digestsReceived;
     private MonotonicTime _lastRound;
@@ -60,7 +60,7 @@ internal sealed class RepairSchedule(
     public ulong Round { get; private set; }
 
     /// <summary>How soon repair rounds follow a rumor. The remarks of the class explain each value.</summary>
-    private enum Pace
+    private enum Intervals
     {
         Quick,
         Relaxed,
@@ -78,11 +78,11 @@ internal sealed class RepairSchedule(
 
     private TimeSpan StretchedInterval => TimeSpan.Max(Stretch * settings.RepairInterval, delays.RepairInterval);
 
-    private TimeSpan FirstDelay => _pace switch
+    private TimeSpan FirstDelay => _intervals switch
     {
-        Pace.Stretched => StretchedInterval,
-        Pace.Relaxed => delays.RepairInterval,
-        _ => TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrival, delays.RepairInterval)),
+        Intervals.Stretched => StretchedInterval,
+        Intervals.Relaxed => delays.RepairInterval,
+        _ => TimeSpan.Max(delays.FirstRepair, TimeSpan.Min(missing.Waits.LearnedArrivalDelay, delays.RepairInterval)),
     };
 
     /// <summary>Schedules a round because this node differs from a peer, or has its first peer. An earlier round stays
@@ -90,7 +90,7 @@ internal sealed class RepairSchedule(
     public void OnDifference(MonotonicTime now)
     {
         MonotonicTime planned = Next;
-        SetPace(Pace.Quick);
+        SetIntervals(Intervals.Quick);
         Postpone(now);
         Next = MonotonicTime.Min(planned, Next);
     }
@@ -102,16 +102,16 @@ internal sealed class RepairSchedule(
     /// <param name="now">The time.</param>
     /// <param name="isOld">Whether the other members received it long ago, and so send no digests for it.</param>
     /// <param name="path">How it spreads.</param>
-    public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false, RumorPath path = RumorPath.Uncertain)
+    public void OnRumor(int hops, int members, MonotonicTime now, bool isOld = false, RouteReliability path = RouteReliability.Uncertain)
     {
-        if (path == RumorPath.Uncertain)
+        if (path == RouteReliability.Uncertain)
         {
             // A broadcast that follows must not end the quick rounds of this rumor.
             _quickUntil = MonotonicTime.Max(_quickUntil, now + delays.RepairInterval);
         }
 
         bool isFrequent = _mayStretch && now - _lastRumor < StretchedInterval;
-        SetPace(!_mayRelax || now < _quickUntil ? Pace.Quick : path == RumorPath.Direct && isFrequent ? Pace.Stretched : Pace.Relaxed);
+        SetIntervals(!_mayRelax || now < _quickUntil ? Intervals.Quick : path == RouteReliability.Direct && isFrequent ? Intervals.Stretched : Intervals.Relaxed);
         TimeSpan pause = delays.RepairInterval / 4;
         _streamEnd = now - _lastRumor < pause ? now + pause : _streamEnd;
         _lastRumor = now;
@@ -122,7 +122,7 @@ internal sealed class RepairSchedule(
     }
 
     /// <summary>Returns to quick rounds for a while, also for a broadcast that has just passed.</summary>
-    public void OnSignOfLoss(MonotonicTime now) => Quicken(now + s_lossMemory, now);
+    public void OnSignOfLoss(MonotonicTime now) => Quicken(now + s_lossRetention, now);
 
     /// <summary>Starts one series of quick rounds, because a publisher may not have reached a suspected member. More
     /// would not help: a stopped member cannot reply, and a running member reveals its loss by a request.</summary>
@@ -163,7 +163,7 @@ internal sealed class RepairSchedule(
         TimeSpan idle = settings.IdleRepairInterval;
         _delay = _isPostponed ? FirstDelay : _delay;
         _delay *= FactorOf(PhaseAfterRound(isRetaining));
-        _delay = _isPostponed && Round >= PromptRounds ? TimeSpan.Max(_delay, delays.RepairInterval / 4) : _delay;
+        _delay = _isPostponed && Round >= UnthrottledRounds ? TimeSpan.Max(_delay, delays.RepairInterval / 4) : _delay;
         _isPostponed = false;
         bool isEager = hasPeers && _delay < idle;
         _delay = isEager ? _delay : idle;
@@ -175,7 +175,7 @@ internal sealed class RepairSchedule(
 
         // A comparison takes time for each missing rumor, and a node that already awaits thousands learns little from
         // it. On overloaded nodes, quick rounds would take CPU time from the copies in flight.
-        _pausedUntil = now + QueueTime.Of(missing.Count);
+        _pausedUntil = now + QueueingDelay.Of(missing.Count);
     }
 
     /// <summary>Cancels the next round.</summary>
@@ -187,8 +187,8 @@ internal sealed class RepairSchedule(
 
     private Phase PhaseAfterRound(bool isRetaining) =>
         !isRetaining ? Phase.Empty
-        : _pace == Pace.Stretched && Round == 1 ? Phase.First
-        : _pace != Pace.Quick ? Phase.BackingOff
+        : _intervals == Intervals.Stretched && Round == 1 ? Phase.First
+        : _intervals != Intervals.Quick ? Phase.BackingOff
         : Round < FirstRounds ? Phase.First
         : FirstRounds > _digestsReceived + 1 && _delay < settings.IdleRepairInterval / QuickShare ? Phase.Quick
         : Phase.BackingOff;
@@ -205,17 +205,17 @@ internal sealed class RepairSchedule(
     private void Quicken(MonotonicTime until, MonotonicTime now)
     {
         _quickUntil = MonotonicTime.Max(_quickUntil, until);
-        if (_pace != Pace.Quick && now - _lastRumor < s_lossMemory)
+        if (_intervals != Intervals.Quick && now - _lastRumor < s_lossRetention)
         {
             OnDifference(now);
         }
     }
 
-    private void SetPace(Pace pace)
+    private void SetIntervals(Intervals intervals)
     {
-        if (pace != _pace)
+        if (intervals != _intervals)
         {
-            _pace = pace;
+            _intervals = intervals;
             _delay = FirstDelay;
         }
     }

@@ -34,23 +34,23 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// <summary>How long a tested route counts as free. This outlasts the retry delay of a refused request, half a
     /// second, and a late timer. Otherwise each retry would find the last test expired, and only start
     /// another.</summary>
-    private static readonly TimeSpan s_freeTime = TimeSpan.FromMilliseconds(600);
+    private static readonly TimeSpan s_freeDuration = TimeSpan.FromMilliseconds(600);
 
     /// <summary>How long a holder without outstanding replies is remembered after its last request or reply.</summary>
-    private static readonly TimeSpan s_memory = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan s_holderRetention = TimeSpan.FromSeconds(15);
 
     private readonly Dictionary<NodeId, Holder> _holders = [];
-    private int _owing;
+    private int _busyHolders;
     private ulong _lastQuery = FirstQuery;
     private MonotonicTime _requestedAt;
     private MonotonicTime _nextReview;
 
     /// <summary>Gets the longest wait for a free route to another zone, and between queries. Other traffic may keep a
     /// link busy forever.</summary>
-    private static TimeSpan LongestPause => s_memory / 4;
+    private static TimeSpan LongestPause => s_holderRetention / 4;
 
     /// <summary>Gets the time that a reply takes without queueing.</summary>
-    private TimeSpan FreeAnswer => delays.Answer + delays.InProcess;
+    private TimeSpan UnqueuedReplyDelay => delays.ReplyTimeout + delays.InProcess;
 
     private TimeSpan RoundTrip => TimeSpan.Max(delays.Pull, delays.Mean + delays.Bound) + delays.InProcess;
 
@@ -74,8 +74,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
 
         // Across a full link, most missing rumors are merely queued. Staggering the requests alone would still add a
         // copy of each.
-        bool needsTest = _owing >= UntestedHolders || (isInOtherZone && now - holder.ActiveAt < LongestPause);
-        if (holder.Requested == 0 && needsTest && !TestWay(holder, now))
+        bool needsTest = _busyHolders >= UntestedHolders || (isInOtherZone && now - holder.ActiveAt < LongestPause);
+        if (holder.Requested == 0 && needsTest && !TestRoute(holder, now))
         {
             return false;
         }
@@ -87,7 +87,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
 
         if (holder.Requested++ == 0)
         {
-            _owing++;
+            _busyHolders++;
         }
 
         // The reply to an earlier query says nothing about this request.
@@ -98,13 +98,13 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
 
     /// <summary>Returns whether the route to a peer was just found free of queues, and otherwise starts a
     /// test.</summary>
-    public bool TestWay(in Peer peer, GroupName group, MonotonicTime now) =>
-        !isEnabled || TestWay(Find(peer, group, now), now);
+    public bool TestRoute(in Peer peer, GroupName group, MonotonicTime now) =>
+        !isEnabled || TestRoute(Find(peer, group, now), now);
 
     /// <summary>Returns whether a holder for which a request was refused may soon have capacity, because its reply is
     /// not overdue.</summary>
-    public bool IsAtWork(NodeId id, MonotonicTime now) => _holders.TryGetValue(id, out Holder? holder)
-        && now - (holder.Requested > 0 ? holder.ActiveAt : holder.Query?.SentAt) < FreeAnswer;
+    public bool IsReplyExpectedSoon(NodeId id, MonotonicTime now) => _holders.TryGetValue(id, out Holder? holder)
+        && now - (holder.Requested > 0 ? holder.ActiveAt : holder.Query?.SentAt) < UnqueuedReplyDelay;
 
     /// <summary>Returns when to retry a refused request. The delay grows with the time already waited, which indicates
     /// a slow link.</summary>
@@ -115,7 +115,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         now + TimeSpan.Min(TimeSpan.Max((now - MonotonicTime.Max(_requestedAt, missingSince)) / 2, RoundTrip), s_queueTime);
 
     /// <summary>Records rumors that a holder has sent on request.</summary>
-    public void OnAnswer(NodeId from, int rumors, MonotonicTime now)
+    public void OnRumorsReceived(NodeId from, int rumors, MonotonicTime now)
     {
         if (!_holders.TryGetValue(from, out Holder? holder) || holder.Requested == 0)
         {
@@ -123,8 +123,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         }
 
         holder.ActiveAt = now;
-        holder.Answered += rumors;
-        if (holder.Answered >= holder.Requested)
+        holder.Received += rumors;
+        if (holder.Received >= holder.Requested)
         {
             EndBatch(holder, now - holder.RequestedAt, now);
         }
@@ -138,7 +138,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     public MonotonicTime? FindLastChunk(NodeId peer) => _holders.GetValueOrDefault(peer)?.ChunkAt;
 
     /// <summary>Records the reply to a query.</summary>
-    public void OnReply(NodeId from, ulong number, MonotonicTime now)
+    public void OnQueryReply(NodeId from, ulong number, MonotonicTime now)
     {
         if (_holders.GetValueOrDefault(from) is { Query: { } query } holder && number >= query.First)
         {
@@ -169,19 +169,19 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
             return;
         }
 
-        _nextReview = now + (delays.Answer / 4);
+        _nextReview = now + (delays.ReplyTimeout / 4);
         foreach (Holder holder in _holders.Values)
         {
             MonotonicTime heardAt = MonotonicTime.Max(holder.ActiveAt, holder.ChunkAt ?? holder.ActiveAt);
 
             // A reply can take much longer on a link that dozens of replies share, and each further request adds to the
             // delay.
-            TimeSpan memory = holder.Requested > 0 ? QueuedStreams.Patience * s_memory : s_memory;
+            TimeSpan memory = holder.Requested > 0 ? OriginLag.TimeoutFactor * s_holderRetention : s_holderRetention;
             if (now - heardAt >= memory)
             {
                 Forget(holder);
             }
-            else if (holder.Requested > 0 && now - holder.ActiveAt >= FreeAnswer)
+            else if (holder.Requested > 0 && now - holder.ActiveAt >= UnqueuedReplyDelay)
             {
                 Query(holder, now);
             }
@@ -203,10 +203,10 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     private void Forget(Holder holder)
     {
         _holders.Remove(holder.Peer.Id);
-        _owing -= Math.Sign(holder.Requested);
+        _busyHolders -= Math.Sign(holder.Requested);
     }
 
-    private bool TestWay(Holder holder, MonotonicTime now)
+    private bool TestRoute(Holder holder, MonotonicTime now)
     {
         if (now >= holder.FreeUntil)
         {
@@ -221,22 +221,22 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// <param name="now">The time.</param>
     private void EndBatch(Holder holder, TimeSpan delay, MonotonicTime now)
     {
-        if (holder.Answered > 0)
+        if (holder.Received > 0)
         {
             TimeSpan time = TimeSpan.Max(holder.ActiveAt - holder.RequestedAt, TimeSpan.FromTicks(1));
-            double room = (FreeAnswer + s_queueTime) / time;
-            int fitting = (int)Math.Clamp(holder.Answered * Math.Min(room, Growth), 1, LargestBatch);
-            holder.Limit = room < 1 ? fitting : Math.Max(holder.Limit, fitting);
+            double headroom = (UnqueuedReplyDelay + s_queueTime) / time;
+            int fitting = (int)Math.Clamp(holder.Received * Math.Min(headroom, Growth), 1, LargestBatch);
+            holder.Limit = headroom < 1 ? fitting : Math.Max(holder.Limit, fitting);
         }
 
         // The batch's own queue does not count against the route.
-        TimeSpan ownQueue = holder.Answered > 0 ? 2 * s_queueTime : TimeSpan.Zero;
-        bool isFree = delay <= FreeAnswer + membership.FindDistance(holder.Peer.Id) + ownQueue;
-        holder.FreeUntil = isFree ? now + delay + s_freeTime : now;
+        TimeSpan ownQueue = holder.Received > 0 ? 2 * s_queueTime : TimeSpan.Zero;
+        bool isFree = delay <= UnqueuedReplyDelay + membership.FindShortestRoundTrip(holder.Peer.Id) + ownQueue;
+        holder.FreeUntil = isFree ? now + delay + s_freeDuration : now;
         holder.Pause = isFree ? TimeSpan.Zero : TimeSpan.Min(4 * delay, LongestPause);
-        _owing -= Math.Sign(holder.Requested);
+        _busyHolders -= Math.Sign(holder.Requested);
         holder.Requested = 0;
-        holder.Answered = 0;
+        holder.Received = 0;
         holder.Query = null;
     }
 
@@ -245,7 +245,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     private void Query(Holder holder, MonotonicTime now)
     {
         TimeSpan pause = TimeSpan.Max(RoundTrip, holder.Pause);
-        TimeSpan doubled = TimeSpan.Min(holder.QueriedAt - holder.Query?.SentAt ?? TimeSpan.Zero, s_memory / 2);
+        TimeSpan doubled = TimeSpan.Min(holder.QueriedAt - holder.Query?.SentAt ?? TimeSpan.Zero, s_holderRetention / 2);
         if (now - holder.QueriedAt < TimeSpan.Max(pause, doubled))
         {
             return;
@@ -274,7 +274,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
         /// <summary>Gets or sets the number of rumors in the current batch; 0 if none is outstanding.</summary>
         public int Requested { get; set; }
 
-        public int Answered { get; set; }
+        public int Received { get; set; }
 
         public MonotonicTime RequestedAt { get; set; }
 

@@ -14,11 +14,11 @@ namespace NodeGroups.Gossip;
 /// </remarks>
 internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
 {
-    private const double LongestPatience = 64;
-    private static readonly TimeSpan s_lagMemory = TimeSpan.FromSeconds(10);
+    private const double LargestWaitFactor = 64;
+    private static readonly TimeSpan s_lagCapInterval = TimeSpan.FromSeconds(10);
     private LearnedDelay _arrival = new(2, Maximum(settings));
-    private LearnedDelay _answer = new(3, Maximum(settings));
-    private double _patience = 1;
+    private LearnedDelay _reply = new(3, Maximum(settings));
+    private double _waitFactor = 1;
     private MonotonicTime _nextLimit;
 
     /// <summary>Gets or sets the limit of the learned waits: a part of the time for which members retain
@@ -26,15 +26,15 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
     public TimeSpan Limit { get; set; } = TimeSpan.MaxValue;
 
     /// <summary>Gets the wait before the first request.</summary>
-    public TimeSpan Arrival => TimeSpan.Max(delays.Pull, TimeSpan.Min(Limit, LearnedArrival));
+    public TimeSpan ArrivalDelay => TimeSpan.Max(delays.Pull, TimeSpan.Min(Limit, LearnedArrivalDelay));
 
-    /// <summary>Gets the learned part of <see cref="Arrival"/>; zero if no missing rumor has recently arrived by
+    /// <summary>Gets the learned part of <see cref="ArrivalDelay"/>; zero if no missing rumor has recently arrived by
     /// itself.</summary>
-    public TimeSpan LearnedArrival =>
-        TimeSpan.Min(_arrival.AtLeast(default), 2 * _patience * TimeSpan.Max(delays.Answer, _answer.Longest));
+    public TimeSpan LearnedArrivalDelay =>
+        TimeSpan.Min(_arrival.AtLeast(default), 2 * _waitFactor * TimeSpan.Max(delays.ReplyTimeout, _reply.Longest));
 
     /// <summary>Gets the timeout for a reply.</summary>
-    public TimeSpan Answer => TimeSpan.Max(delays.Answer, TimeSpan.Min(Limit, _answer.AtLeast(delays.Answer)));
+    public TimeSpan ReplyTimeout => TimeSpan.Max(delays.ReplyTimeout, TimeSpan.Min(Limit, _reply.AtLeast(delays.ReplyTimeout)));
 
     /// <summary>Records that a rumor arrived by itself.</summary>
     /// <param name="lag">The time since a peer mentioned it.</param>
@@ -42,19 +42,19 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
     public void OnArrival(TimeSpan lag, bool wasRequested)
     {
         _arrival.AddLag(lag);
-        _patience = wasRequested ? Math.Min(1.25 * _patience, LongestPatience) : _patience;
+        _waitFactor = wasRequested ? Math.Min(1.25 * _waitFactor, LargestWaitFactor) : _waitFactor;
     }
 
     /// <summary>Records a reply.</summary>
     /// <param name="lag">The time since the request.</param>
     /// <param name="isFirst">Whether the rumor had not arrived by itself before.</param>
-    public void OnAnswer(TimeSpan lag, bool isFirst)
+    public void OnReply(TimeSpan lag, bool isFirst)
     {
-        _answer.AddLag(lag);
+        _reply.AddLag(lag);
         if (isFirst)
         {
             _arrival.Shorten();
-            _patience = Math.Max(1, _patience / 2);
+            _waitFactor = Math.Max(1, _waitFactor / 2);
         }
     }
 
@@ -63,9 +63,9 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
     {
         if (now >= _nextLimit)
         {
-            _nextLimit = now + s_lagMemory;
-            _arrival.Limit(delays.Answer);
-            _answer.Limit(delays.Answer);
+            _nextLimit = now + s_lagCapInterval;
+            _arrival.Limit(delays.ReplyTimeout);
+            _reply.Limit(delays.ReplyTimeout);
         }
     }
 

@@ -7,17 +7,17 @@ namespace NodeGroups.Gossip;
 /// per-member state. It omits members whose id is unknown.</summary>
 internal sealed class GossipMembers
 {
-    private const int FoundPlaces = 256;
+    private const int IndexCacheSlots = 256;
 
     private readonly Peer[] _members;
     private readonly GroupView _view;
     private readonly ulong[] _states;
 
     /// <summary>Recent results of <see cref="IndexOf"/>, by the hash of the id.</summary>
-    private readonly int[] _found;
+    private readonly int[] _indexCache;
     private uint[]? _stamps;
     private PeerSampler? _sampler;
-    private StreamPeer[]? _streams;
+    private MemberFlowState[]? _streams;
     private NodeId[]? _neighbours;
     private ZoneMap? _zones;
     private bool _areZonesSorted;
@@ -33,7 +33,7 @@ internal sealed class GossipMembers
         if (former is not null && HaveSamePeers(former._view, view))
         {
             // Most views differ only in a status or in tags, and the rings of a large group are costly.
-            (_members, _states, _streams, _found) = (former._members, former._states, former._streams, former._found);
+            (_members, _states, _streams, _indexCache) = (former._members, former._states, former._streams, former._indexCache);
             (SelfIndex, Rings, _neighbours) = (former.SelfIndex, former.Rings, former._neighbours);
             return;
         }
@@ -41,7 +41,7 @@ internal sealed class GossipMembers
         _members = ToPeers(view);
         _states = former is null ? new ulong[Count] : CarryOver(former._members, former._states);
         _streams = former?._streams is { } streams ? CarryOver(former._members, streams) : null;
-        _found = new int[BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(8 * _members.Length, 1, FoundPlaces))];
+        _indexCache = new int[BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(8 * _members.Length, 1, IndexCacheSlots))];
         SelfIndex = IndexOf(self);
         Rings = new RingTable(_members);
     }
@@ -83,16 +83,16 @@ internal sealed class GossipMembers
     public void ClearStates() => Array.Clear(_states);
 
     /// <summary>Gets a member's flow control state.</summary>
-    public ref StreamPeer StreamOf(int index) => ref (_streams ??= new StreamPeer[_members.Length])[index];
+    public ref MemberFlowState StreamOf(int index) => ref (_streams ??= new MemberFlowState[_members.Length])[index];
 
     /// <summary>Gets the index of the member that is a number of steps after this node on a ring. This node must be a
     /// member.</summary>
-    public int Reach((int Ring, int Step) way) =>
-        Rings.MemberAt(way.Ring, (Rings.PositionOf(way.Ring, SelfIndex) + way.Step) % Count);
+    public int FindOnRing((int Ring, int Step) offset) =>
+        Rings.MemberAt(offset.Ring, (Rings.PositionOf(offset.Ring, SelfIndex) + offset.Step) % Count);
 
     /// <summary>Returns whether this node, which must be a member, requests acknowledgements from a member. In a very
     /// large group, it requests them only from its neighbours.</summary>
-    public bool GivesReceipts(int index) => index != SelfIndex && (!GroupSize.HasReceiptsOfNeighboursOnly(Count)
+    public bool IsAckSource(int index) => index != SelfIndex && (!GroupSize.HasAcksOfNeighboursOnly(Count)
         || (_neighbours ??= Neighbours.Find(_members[SelfIndex].Id, _view.Members)).Contains(_members[index].Id));
 
     /// <summary>Returns whether a member is suspected to have failed.</summary>
@@ -135,7 +135,7 @@ internal sealed class GossipMembers
     /// <summary>Finds the index of a node; negative if it is not a member.</summary>
     public int IndexOf(NodeId id)
     {
-        ref int found = ref _found[(int)(id.High ^ id.Low) & (_found.Length - 1)];
+        ref int found = ref _indexCache[(int)(id.High ^ id.Low) & (_indexCache.Length - 1)];
         return (uint)found < (uint)_members.Length && _members[found].Id == id
             ? found
             : found = _members.AsSpan().BinarySearch(new NodeIdOrder(id));

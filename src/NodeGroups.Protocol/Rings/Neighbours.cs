@@ -20,12 +20,12 @@ internal static class Neighbours
     /// <param name="copy">The number of the copy, from 0.</param>
     /// <param name="members">The number of members.</param>
     /// <returns>The ring, and the number of positions forward on it.</returns>
-    public static (int Ring, int Step) WayOf(ulong hash, int copy, int members)
+    public static (int Ring, int Step) OffsetOf(ulong hash, int copy, int members)
     {
-        int way = ((int)(hash % Count) + copy) % Count;
-        int ring = (way % Rings) + (copy / Count % 2 * Rings);
+        int direction = ((int)(hash % Count) + copy) % Count;
+        int ring = (direction % Rings) + (copy / Count % 2 * Rings);
         int distance = 1 + (copy / (2 * Count));
-        return (ring, way < Rings ? distance : members - distance);
+        return (ring, direction < Rings ? distance : members - distance);
     }
 
     /// <summary>Finds the neighbours of a node, without sorting the rings.</summary>

@@ -27,7 +27,7 @@ internal struct StallAllowance()
     private static readonly TimeSpan s_rateSpan = TimeSpan.FromSeconds(2);
 
     /// <summary>The bytes recently covered by fast acknowledgements, which are rare on a full link.</summary>
-    private RecentBytes _responsive = new(s_rateSpan);
+    private DecayingByteCount _responsive = new(s_rateSpan);
     private TimeSpan _longestStandstill;
     private TimeSpan _latestDelay;
 
@@ -43,7 +43,7 @@ internal struct StallAllowance()
     /// <param name="weight">The bytes on the link for each unacknowledged byte.</param>
     public readonly double FindBytes(TimeSpan standstill, double weight)
     {
-        TimeSpan lag = TimeSpan.Min(_latestDelay + standstill, MemberWindow.LongestWait);
+        TimeSpan lag = TimeSpan.Min(_latestDelay + standstill, MemberWindow.AckTimeout);
         double atFormerRate = lag > MemberWindow.QueueDelay ? RateMargin * _responsive.Sum * (lag / s_rateSpan) : 0;
         return IsLinkFree ? Math.Max(atFormerRate, StallRate / weight * FindStall(standstill).TotalSeconds) : atFormerRate;
     }
@@ -53,7 +53,7 @@ internal struct StallAllowance()
     /// <param name="delay">The time since the last of them was published.</param>
     /// <param name="standstill">How long the member had acknowledged nothing.</param>
     /// <param name="now">The time.</param>
-    public void OnConfirmed(long bytes, TimeSpan delay, TimeSpan standstill, MonotonicTime now)
+    public void OnAcked(long bytes, TimeSpan delay, TimeSpan standstill, MonotonicTime now)
     {
         _latestDelay = delay;
         if (delay < ResponsiveDelay)

@@ -58,38 +58,38 @@ internal static class StripePlan
         Peer[] parents = new Peer[StripesFor(count)];
         for (int stripe = 0; stripe < parents.Length; stripe++)
         {
-            int place = isAbsent is null
+            int slot = isAbsent is null
                 ? ParentOf(self, stripe, parents.Length, count)
                 : ParentOf(self, stripe, parents.Length, count, at => isAbsent(MemberAt(at).Id));
-            parents[stripe] = place < 0 ? source : MemberAt(place);
+            parents[stripe] = slot < 0 ? source : MemberAt(slot);
         }
 
         return parents;
 
-        Peer MemberAt(int place) =>
-            members[members.Rings.MemberAt(ring, (first + ((place + turn) % count)) % members.Count)];
+        Peer MemberAt(int slot) =>
+            members[members.Rings.MemberAt(ring, (first + ((slot + turn) % count)) % members.Count)];
     }
 
     /// <summary>Gets the position of a member's parent in the tree of a stripe; −1 for the origin.</summary>
-    internal static int ParentOf(int place, int stripe, int stripes, int count)
+    internal static int ParentOf(int slot, int stripe, int stripes, int count)
     {
         int inner = ((count - stripe - 1) / stripes) + 1;
-        int before = place <= stripe ? 0 : ((place - stripe - 1) / stripes) + 1;
-        bool isInner = place >= stripe && (place - stripe) % stripes == 0;
+        int before = slot <= stripe ? 0 : ((slot - stripe - 1) / stripes) + 1;
+        bool isInner = slot >= stripe && (slot - stripe) % stripes == 0;
         if (isInner && before == 0)
         {
             return -1;
         }
 
-        int turn = isInner ? before - 1 : inner - 1 + place - before;
+        int turn = isInner ? before - 1 : inner - 1 + slot - before;
         return stripe + (stripes * (int)((long)turn * inner / (count - 1)));
     }
 
     /// <summary>Gets the position of a member's parent while some members are absent. The first child of an absent
     /// parent replaces it, and gets the stripe from the grandparent.</summary>
-    internal static int ParentOf(int place, int stripe, int stripes, int count, Predicate<int> isAbsent)
+    internal static int ParentOf(int slot, int stripe, int stripes, int count, Predicate<int> isAbsent)
     {
-        int parent = ParentOf(place, stripe, stripes, count);
+        int parent = ParentOf(slot, stripe, stripes, count);
         while (parent >= 0 && isAbsent(parent))
         {
             int first = 0;
@@ -98,7 +98,7 @@ internal static class StripePlan
                 first++;
             }
 
-            if (first < count && first != place)
+            if (first < count && first != slot)
             {
                 return first;
             }

@@ -6,12 +6,12 @@ namespace NodeGroups.Gossip;
 /// those without a zone.</summary>
 internal sealed class ZoneMap
 {
-    private ZoneMap(GossipMembers home, NodeId[][] far, NodeId[] unplaced)
+    private ZoneMap(GossipMembers home, NodeId[][] far, NodeId[] withoutZone)
     {
         Home = home;
-        Near = [.. Enumerable.Range(1, home.Count - 1).Select(step => home[home.Reach((Ring: 0, step))].Id)];
+        Near = [.. Enumerable.Range(1, home.Count - 1).Select(step => home[home.FindOnRing((Ring: 0, step))].Id)];
         Far = far;
-        Unplaced = unplaced;
+        WithoutZone = withoutZone;
     }
 
     /// <summary>Gets the members in this node's zone, itself included.</summary>
@@ -27,10 +27,10 @@ internal sealed class ZoneMap
 
     /// <summary>Gets the members without a zone: those of 0.1.1752 or older, and those whose tags have not arrived
     /// yet.</summary>
-    public NodeId[] Unplaced { get; }
+    public NodeId[] WithoutZone { get; }
 
     /// <summary>Returns whether a member is known to be in another zone.</summary>
-    public bool IsFar(NodeId member) => Home.IndexOf(member) < 0 && !Unplaced.Contains(member);
+    public bool IsFar(NodeId member) => Home.IndexOf(member) < 0 && !WithoutZone.Contains(member);
 
     /// <summary>Divides the members of a view; returns null unless this node is a member and has a zone.</summary>
     public static ZoneMap? Of(GossipMembers members, GroupView view)
@@ -41,12 +41,12 @@ internal sealed class ZoneMap
         }
 
         Member[] others =
-            [.. Enumerable.Range(1, members.Count - 1).Select(step => view.Find(members[members.Reach((Ring: 0, step))].Id)!)];
+            [.. Enumerable.Range(1, members.Count - 1).Select(step => view.Find(members[members.FindOnRing((Ring: 0, step))].Id)!)];
         GroupView home = new(view.Group, view.Version, [.. view.Members.Where(member => member.Zone == own)]);
         IEnumerable<NodeId[]> far = others.Where(member => member.Zone is { } zone && zone != own)
             .GroupBy(static member => member.Zone, static member => member.Id)
             .Select(static zone => zone.ToArray());
-        IEnumerable<NodeId> unplaced = others.Where(static member => member.Zone is null).Select(static member => member.Id);
-        return new ZoneMap(new GossipMembers(home, self.Id, former: null), [.. far], [.. unplaced]);
+        IEnumerable<NodeId> withoutZone = others.Where(static member => member.Zone is null).Select(static member => member.Id);
+        return new ZoneMap(new GossipMembers(home, self.Id, former: null), [.. far], [.. withoutZone]);
     }
 }

@@ -43,7 +43,7 @@ internal sealed class GroupEffects(
     /// acknowledgements.</summary>
     public void QueryStreams(int member, MonotonicTime now)
     {
-        ref StreamPeer peer = ref peers.Members.StreamOf(member);
+        ref MemberFlowState peer = ref peers.Members.StreamOf(member);
         if (now >= peer.NextQuery)
         {
             peer.NextQuery = now + (settings.RepairInterval * (1 << peer.Queries));
@@ -66,7 +66,7 @@ internal sealed class GroupEffects(
         if (joinsRun)
         {
             // A backlog is forwarded one rumor at a time. With a message of ages before each, none would join a run.
-            outbox.AddAges(peers.Members.StreamOf(member).OutboxPlace, ListAges(rumors, now));
+            outbox.AddAges(peers.Members.StreamOf(member).OutboxIndex, ListAges(rumors, now));
         }
     }
 
@@ -111,13 +111,13 @@ internal sealed class GroupEffects(
     {
         if (rumors.Last > log.BeforeApplication)
         {
-            log.FirstAsNews = Math.Min(log.FirstAsNews, rumors.Sequence);
+            log.FirstNonHistory = Math.Min(log.FirstNonHistory, rumors.Sequence);
             Deliver(rumors);
             return;
         }
 
         Deliver(rumors.First.IsHistory ? rumors : rumors.With(rumors.First with { IsHistory = true }));
-        if (log.FirstAsNews < rumors.Sequence)
+        if (log.FirstNonHistory < rumors.Sequence)
         {
             // Subscribers have applied a rumor whose age was in doubt, and skip these, which may supersede it.
             WarnOfHistory();
@@ -157,7 +157,7 @@ internal sealed class GroupEffects(
     }
 
     /// <summary>Reports that rumors may be missing which nobody can count.</summary>
-    public void WarnOfCut(string reason) =>
+    public void WarnOfPartition(string reason) =>
         effects.Notify(new ProtocolNotice(ProtocolNoticeKind.GroupCutOff, null, reason) { Group = peers.Group });
 
     /// <inheritdoc cref="IEffects.WarnOfHistory"/>
@@ -198,7 +198,7 @@ internal sealed class GroupEffects(
         if (!outbox.IsEmpty)
         {
             // Start a new run. In a run that is already buffered, the rumors would overtake this message.
-            peers.Members.StreamOf(member).OutboxPlace = -1;
+            peers.Members.StreamOf(member).OutboxIndex = -1;
         }
     }
 
@@ -244,7 +244,7 @@ internal sealed class GroupEffects(
             return false;
         }
 
-        outbox.Add(peers.Members[member], ref peers.Members.StreamOf(member).OutboxPlace, peers.Group, rumors);
+        outbox.Add(peers.Members[member], ref peers.Members.StreamOf(member).OutboxIndex, peers.Group, rumors);
         return true;
     }
 

@@ -24,7 +24,7 @@ internal sealed class Outbox(int limit, IEffects effects)
     private (OriginLog? Origin, ulong Sequence, int Count) _latest;
     private int _latestStart;
     private int _end;
-    private int _placeOfAll;
+    private int _indexOfAll;
 
     /// <summary>Gets a value indicating whether nothing waits.</summary>
     public bool IsEmpty => _entries.Count == 0;
@@ -52,21 +52,21 @@ internal sealed class Outbox(int limit, IEffects effects)
     /// <summary>Adds rumors that <see cref="Takes"/> accepts. They extend the member's run if they continue
     /// it.</summary>
     /// <param name="to">The member.</param>
-    /// <param name="place">The index of the member's latest entry; negative to start a new run.</param>
+    /// <param name="index">The index of the member's latest entry; negative to start a new run.</param>
     /// <param name="group">The group.</param>
     /// <param name="rumors">The rumors.</param>
-    public void Add(in Peer to, ref int place, GroupName group, in RunPart rumors) =>
-        Add(to, all: null, ref place, group, rumors);
+    public void Add(in Peer to, ref int index, GroupName group, in RunPart rumors) =>
+        Add(to, all: null, ref index, group, rumors);
 
     /// <summary>Adds the ages of rumors that were just added. The ages of a whole run are sent together before
     /// it.</summary>
-    /// <param name="place">The index of the run's entry.</param>
+    /// <param name="index">The index of the run's entry.</param>
     /// <param name="ages">The ages.</param>
-    public void AddAges(int place, IEnumerable<RumorAge> ages) => (CollectionsMarshal.AsSpan(_entries)[place].Ages ??= []).AddRange(ages);
+    public void AddAges(int index, IEnumerable<RumorAge> ages) => (CollectionsMarshal.AsSpan(_entries)[index].Ages ??= []).AddRange(ages);
 
     /// <summary>Adds rumors that <see cref="Takes"/> accepts, for all other members.</summary>
     public void AddForAll(GossipMembers members, GroupName group, in RunPart rumors) =>
-        Add(to: default, members, ref _placeOfAll, group, rumors);
+        Add(to: default, members, ref _indexOfAll, group, rumors);
 
     /// <summary>Sends everything. Equal runs for several members are one instance.</summary>
     public void Flush()
@@ -77,7 +77,7 @@ internal sealed class Outbox(int limit, IEffects effects)
         }
     }
 
-    private void Add(in Peer to, GossipMembers? all, ref int place, GroupName group, in RunPart rumors)
+    private void Add(in Peer to, GossipMembers? all, ref int index, GroupName group, in RunPart rumors)
     {
         FlushIfFull();
         if (!IsLatest(rumors))
@@ -85,9 +85,9 @@ internal sealed class Outbox(int limit, IEffects effects)
             Copy(group, rumors);
         }
 
-        if ((uint)place < (uint)_entries.Count)
+        if ((uint)index < (uint)_entries.Count)
         {
-            ref Entry run = ref CollectionsMarshal.AsSpan(_entries)[place];
+            ref Entry run = ref CollectionsMarshal.AsSpan(_entries)[index];
             if (run.End == _latestStart && ReferenceEquals(run.Message, _first) && run.To.Id == to.Id && run.All == all
                 && run.Count + rumors.Count <= ProtocolLimits.RumorsPerRun)
             {
@@ -97,7 +97,7 @@ internal sealed class Outbox(int limit, IEffects effects)
             }
         }
 
-        place = _entries.Count;
+        index = _entries.Count;
         _entries.Add(new Entry
         {
             To = to,

@@ -11,7 +11,7 @@ namespace NodeGroups.Gossip;
 internal sealed class RemovedGroups(GossipSettings settings)
 {
     private const int CountLimit = 65_536;
-    private const int CountMemory = 6;
+    private const int CountRetentionFactor = 6;
     private const ulong BaseDistance = 1UL << 32;
     private readonly List<(GossipGroup Group, MonotonicTime End)> _groups = [];
     private readonly Dictionary<GroupName, (ulong Count, MonotonicTime End)> _published = [];
@@ -47,7 +47,7 @@ internal sealed class RemovedGroups(GossipSettings settings)
         _groups.RemoveAt(0);
         if (forgotten.Published > 0)
         {
-            MonotonicTime end = now + (CountMemory * settings.OriginMemory);
+            MonotonicTime end = now + (CountRetentionFactor * settings.OriginMemory);
             _published[forgotten.Name] = (forgotten.Published, end);
             _ends.Enqueue((forgotten.Name, end));
         }

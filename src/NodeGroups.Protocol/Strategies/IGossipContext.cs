@@ -48,7 +48,7 @@ public interface IGossipContext
 
     /// <summary>
     /// Returns the slice to which this node's new rumor belongs; null unless the stream saturates the usual routes. See
-    /// <see cref="Gossip.Saturation"/>.
+    /// <see cref="Gossip.SaturationDetector"/>.
     /// </summary>
     internal Gossip.StreamSlice? FindSlice(in RumorId rumor) => null;
 

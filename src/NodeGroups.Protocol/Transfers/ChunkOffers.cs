@@ -8,8 +8,8 @@ namespace NodeGroups.Gossip;
 /// </summary>
 internal sealed class ChunkOffers(ChunkStore chunks, int count)
 {
-    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(16);
+    private static readonly TimeSpan ShortestRefusalDuration = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LongestRefusalDuration = TimeSpan.FromSeconds(16);
     private readonly Dictionary<int, List<NodeId>> _waiters = [];
     private readonly Dictionary<NodeId, int> _waiting = [];
     private readonly Dictionary<NodeId, int> _served = [];
@@ -107,8 +107,8 @@ internal sealed class ChunkOffers(ChunkStore chunks, int count)
         _served[member] = served + 1;
         if (Sent is not null)
         {
-            TimeSpan pause = TimeSpan.Min(2 * _given[chunk].Pause, LongestPause);
-            _given[chunk] = (member, now, TimeSpan.Max(pause, ShortestPause));
+            TimeSpan pause = TimeSpan.Min(2 * _given[chunk].Pause, LongestRefusalDuration);
+            _given[chunk] = (member, now, TimeSpan.Max(pause, ShortestRefusalDuration));
         }
 
         return true;

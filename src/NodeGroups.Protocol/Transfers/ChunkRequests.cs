@@ -11,7 +11,7 @@ internal sealed class ChunkRequests(Transfer transfer)
     /// <summary>
     /// The number of members, including the origin, that must lack a payload before it counts as gone.
     /// </summary>
-    private const int Witnesses = 4;
+    private const int MembersToProveGone = 4;
 
     private readonly ChunkRequest[] _requests = new ChunkRequest[transfer.Description.ChunkCount];
     private readonly ChunkMap _strays = new(transfer.Description.ChunkCount);
@@ -55,7 +55,7 @@ internal sealed class ChunkRequests(Transfer transfer)
     public bool AvoidsSlow { get; set; }
 
     /// <summary>Gets a value indicating whether every member that has replied lacks the payload.</summary>
-    public bool IsLackedByAllAsked => Holders.Keys.All(IsLackedBy);
+    public bool IsLackedByAllReporters => Holders.Keys.All(IsLackedBy);
 
     /// <summary>Gets a reference to the current request for a chunk.</summary>
     public ref ChunkRequest this[int chunk] => ref _requests[chunk];
@@ -65,7 +65,7 @@ internal sealed class ChunkRequests(Transfer transfer)
 
     /// <summary>Returns whether enough members have replied, and all of them lack the payload.</summary>
     public bool SeemsGone(GossipMembers members) =>
-        Holders.Count >= Math.Min(Witnesses, members.PeerCount) && IsLackedByAllAsked;
+        Holders.Count >= Math.Min(MembersToProveGone, members.PeerCount) && IsLackedByAllReporters;
 
     /// <summary>
     /// Returns whether no member retains the payload, which happens after this node was away for a long time.

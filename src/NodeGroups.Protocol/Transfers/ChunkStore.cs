@@ -34,32 +34,32 @@ internal sealed class ChunkStore
     /// <summary>
     /// Gets a value indicating whether the whole buffer is allocated, because a quarter of the payload has arrived.
     /// </summary>
-    public bool IsGrown => !Payload.IsEmpty;
+    public bool HasFullBuffer => !Payload.IsEmpty;
 
     /// <summary>Gets the payload, which is valid once every chunk has arrived.</summary>
     public ReadOnlyMemory<byte> Payload { get; private set; }
 
     /// <summary>Gets a stored chunk.</summary>
     public ReadOnlyMemory<byte> this[int chunk] =>
-        IsGrown ? Payload[_description.PlaceOf(chunk)] : _parts[chunk];
+        HasFullBuffer ? Payload[_description.RangeOf(chunk)] : _parts[chunk];
 
     /// <summary>Adds a chunk that was missing. If an allocation fails, the chunk is still missing.</summary>
     public void Add(int chunk, ReadOnlySpan<byte> bytes)
     {
-        if (!IsGrown && (_received + bytes.Length) * Share >= _description.TotalBytes)
+        if (!HasFullBuffer && (_received + bytes.Length) * Share >= _description.TotalBytes)
         {
             Payload = _buffer = GC.AllocateUninitializedArray<byte>(_description.TotalBytes);
             foreach ((int index, byte[] part) in _parts)
             {
-                part.CopyTo(_buffer[_description.PlaceOf(index)]);
+                part.CopyTo(_buffer[_description.RangeOf(index)]);
             }
 
             _parts.Clear();
         }
 
-        if (IsGrown)
+        if (HasFullBuffer)
         {
-            bytes.CopyTo(_buffer[_description.PlaceOf(chunk)].Span);
+            bytes.CopyTo(_buffer[_description.RangeOf(chunk)].Span);
         }
         else
         {

@@ -21,9 +21,9 @@ internal sealed class ChunkWindow(int chunksPerPeer)
     private const int BytesPerPeer = 1 << 20;
 
     /// <summary>A request and its reply each wait once in the thread pool's queue.</summary>
-    private const int OwnDelaysPerAnswer = 2;
+    private const int OwnDelaysPerReply = 2;
 
-    private readonly DelayWindow _window = new(SmallestBytes, FirstBytes, LargestBytes);
+    private readonly DelayBasedWindow _window = new(SmallestBytes, FirstBytes, LargestBytes);
 
     /// <summary>Gets how many chunks may be requested from one peer.</summary>
     public int Chunks { get; private set; } = 1;
@@ -36,5 +36,5 @@ internal sealed class ChunkWindow(int chunksPerPeer)
     /// Records the time from a request to its chunk. Time spent waiting in this process is excluded: it does not
     /// indicate a queue on a link, and a starved node needs a larger window to keep up.
     /// </summary>
-    public void OnAnswer(int bytes, TimeSpan delay, TimeSpan ownDelay) => _window.OnAnswer(bytes, delay, excused: OwnDelaysPerAnswer * ownDelay);
+    public void OnReply(int bytes, TimeSpan delay, TimeSpan ownDelay) => _window.OnReply(bytes, delay, excused: OwnDelaysPerReply * ownDelay);
 }

@@ -27,7 +27,7 @@ internal interface ITransferGroup
     bool IsSlow(NodeId member);
 
     /// <summary>Gets the node-wide state that shows which routes from peers are congested.</summary>
-    RepairWindow Ways { get; }
+    RepairWindow Routes { get; }
 
     /// <summary>
     /// Returns whether a node is a member, and a message from it has arrived within the retention time.

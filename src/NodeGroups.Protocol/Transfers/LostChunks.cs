@@ -19,12 +19,12 @@ internal sealed class LostChunks(
     private readonly GossipDelays _delays = new(settings.Gossip, counters.Network.Latency);
 
     /// <summary>Gets the time after which the network's latency cannot explain a chunk's delay.</summary>
-    public TimeSpan Lateness => TimeSpan.Max(settings.Gossip.RepairInterval / 8, LatenessInLatencies * _delays.Bound);
+    public TimeSpan LateTimeout => TimeSpan.Max(settings.Gossip.RepairInterval / 8, LatenessInLatencies * _delays.Bound);
 
     /// <summary>Queries the peers whose chunks are late, and returns the time of the next check.</summary>
     public MonotonicTime Check(Transfer transfer, MonotonicTime now)
     {
-        TimeSpan lateness = Lateness;
+        TimeSpan lateness = LateTimeout;
         if (now < transfer.LastProgress + lateness)
         {
             return transfer.LastProgress + lateness;
@@ -63,7 +63,7 @@ internal sealed class LostChunks(
     /// Requests a peer's list of chunks by requesting the chunk after the last. Does nothing if the payload has the
     /// maximum number of chunks, because that index would be invalid.
     /// </summary>
-    public void Query(Transfer transfer, in Peer peer, PeerPipe pipe, MonotonicTime now)
+    public void Query(Transfer transfer, in Peer peer, PeerChunkPipeline pipe, MonotonicTime now)
     {
         ChunkRequests requests = transfer.Requests!;
         if (requests.Count >= ProtocolLimits.ChunksPerPayload)
@@ -72,7 +72,7 @@ internal sealed class LostChunks(
         }
 
         requests.QueriesTo(peer.Id).OnQuery(pipe.LastOrder, transfer.LastProgress, now);
-        pipe.ExpectAnswer();
+        pipe.ExpectReply();
         counters.GossipControlsSent++;
         effects.Send(peer, new GossipChunkPull(
             group.Name, transfer.Rumor.Origin, transfer.Rumor.Sequence, Waits: false, [requests.Count]));

@@ -10,9 +10,9 @@ namespace NodeGroups.Gossip;
 /// A payload's description is so small that it crosses any link at once. Without a window, members would fetch so many
 /// payloads concurrently that each would time out as stalled on a link of low bandwidth.
 /// </remarks>
-/// <param name="heard">The peers from which any message has recently arrived.</param>
+/// <param name="recentSenders">The peers from which any message has recently arrived.</param>
 /// <param name="membership">The node's membership.</param>
-internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
+internal sealed class PayloadWindow(RecentPeers recentSenders, IMembership membership)
 {
     /// <summary>
     /// Two payloads may always be in flight. The second keeps the link busy while the first completes.
@@ -20,7 +20,7 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
     private const int SmallestCount = 2;
 
     /// <summary>A payload does not wait for payloads that are more than this many times larger.</summary>
-    private const int OtherScale = 8;
+    private const int LargerPayloadFactor = 8;
 
     /// <summary>
     /// The number of groups in which a single member may lag. A member fetches the payloads of one group in order, but
@@ -32,18 +32,18 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
     /// The number of payloads by which a single member may lag, so that it does not delay a short burst for the other
     /// members.
     /// </summary>
-    private const int LongestLag = 32;
+    private const int LagPayloadsLimit = 32;
 
     /// <summary>
     /// The payloads that at least two members are fetching. A payload needs several round trips and hops, so the
     /// horizon is longer than that of small rumors.
     /// </summary>
     private readonly Backlog _ofSeveral = new(members: 2, horizon: TimeSpan.FromSeconds(1));
-    private readonly Backlog _ofAny = new(members: 1, horizon: Transfer.OwnNeededFor);
-    private readonly RecentPeers _pulling = new(Transfer.OwnNeededFor);
+    private readonly Backlog _ofAny = new(members: 1, horizon: Transfer.OriginRetention);
+    private readonly RecentPeers _pulling = new(Transfer.OriginRetention);
 
-    /// <summary>The members that have acknowledged a payload within <see cref="MemberWindow.LongestWait"/>.</summary>
-    private readonly RecentPeers _confirming = new(MemberWindow.LongestWait);
+    /// <summary>The members that have acknowledged a payload within <see cref="MemberWindow.AckTimeout"/>.</summary>
+    private readonly RecentPeers _acknowledging = new(MemberWindow.AckTimeout);
 
     /// <summary>The bytes that the slowest member has completed since the latest payload was published.</summary>
     private long _drained;
@@ -55,25 +55,25 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
     /// Returns whether another payload may be published. One slow member among others throttles the publisher only if
     /// it lags by so many payloads, or in so many groups, that it would lose some.
     /// </summary>
-    public bool HasRoom(long bytes, MonotonicTime now)
+    public bool HasCapacity(long bytes, MonotonicTime now)
     {
         _ofSeveral.RemoveFetched(now);
         _drained += _ofAny.RemoveFetched(now);
 
         // As for small rumors, one byte may be sent for every two that drain. Otherwise the publisher would be blocked
         // for minutes after a link's bandwidth has dropped.
-        return _drained >= 2 * bytes || (_ofSeveral.HasRoom(bytes) && (_ofAny.HasRoom(bytes) || IsWithinGrace()));
+        return _drained >= 2 * bytes || (_ofSeveral.HasCapacity(bytes) && (_ofAny.HasCapacity(bytes) || IsWithinGrace()));
     }
 
     /// <summary>Records that a member has requested chunks of any payload of this node.</summary>
     public void OnPull(NodeId member, MonotonicTime now)
     {
-        _pulling.Mark(member, now);
+        _pulling.Record(member, now);
         LastPull = now;
     }
 
     /// <summary>Records that a member has acknowledged any payload of this node.</summary>
-    public void OnReceipt(NodeId member, MonotonicTime now) => _confirming.Mark(member, now);
+    public void OnAck(NodeId member, MonotonicTime now) => _acknowledging.Record(member, now);
 
     /// <summary>
     /// Returns whether a member counts as fetching a payload although no requests for that payload arrive.
@@ -86,7 +86,7 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
     /// </remarks>
     public bool IsFetching(NodeId member, Transfer transfer, MonotonicTime now) =>
         _pulling.Contains(member, now)
-        || (_confirming.Contains(member, now) && heard.Contains(member, Transfer.OwnNeededFor, now))
+        || (_acknowledging.Contains(member, now) && recentSenders.Contains(member, Transfer.OriginRetention, now))
         || membership.IsSilenceExplained(member, now - transfer.NeededUntil);
 
     /// <summary>Returns whether a member is still fetching any unacknowledged payload of this node.</summary>
@@ -107,7 +107,7 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
         _ofAny.Payloads.Remove(transfer);
     }
 
-    private bool IsWithinGrace() => _ofAny.Payloads.Count < LongestLag && _ofAny.CountGroups() <= FewGroups;
+    private bool IsWithinGrace() => _ofAny.Payloads.Count < LagPayloadsLimit && _ofAny.CountGroups() <= FewGroups;
 
     /// <summary>
     /// The payloads that at least a given number of members are still fetching. Their total size is limited to about
@@ -115,15 +115,15 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
     /// </summary>
     private sealed class Backlog(int members, TimeSpan horizon)
     {
-        private RecentBytes _fetched = new(horizon);
+        private DecayingByteCount _fetched = new(horizon);
 
         public List<Transfer> Payloads { get; } = [];
 
         public int CountGroups() => Payloads.DistinctBy(static transfer => transfer.Owner).Count();
 
-        public bool HasRoom(long bytes)
+        public bool HasCapacity(long bytes)
         {
-            long[] sizes = [.. Payloads.Select(static one => one.Description.TotalBytes).Where(size => size <= OtherScale * bytes)];
+            long[] sizes = [.. Payloads.Select(static one => one.Description.TotalBytes).Where(size => size <= LargerPayloadFactor * bytes)];
             return sizes.Length < SmallestCount || sizes.Sum() < _fetched.Sum + MemberWindow.GraceBytes;
         }
 
@@ -134,10 +134,10 @@ internal sealed class PayloadWindow(RecentPeers heard, IMembership membership)
             long fetched = 0;
             for (int i = Payloads.Count - 1; i >= 0; i--)
             {
-                if (!Payloads[i].Owner.IsUnderwayTo(members, Payloads[i], now))
+                if (!Payloads[i].Owner.IsInFlightTo(members, Payloads[i], now))
                 {
                     // A payload that no member has acknowledged is no evidence of throughput.
-                    fetched += Payloads[i].ConfirmedBy is null ? 0 : Payloads[i].Description.TotalBytes;
+                    fetched += Payloads[i].AcknowledgedBy is null ? 0 : Payloads[i].Description.TotalBytes;
                     Payloads.RemoveAt(i);
                 }
             }

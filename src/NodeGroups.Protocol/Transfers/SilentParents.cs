@@ -18,15 +18,15 @@ internal sealed class SilentParents(
     MachineSettings settings,
     NodeCounters counters,
     LostChunks lost,
-    IReadOnlyDictionary<NodeId, PeerPipe> pipes)
+    IReadOnlyDictionary<NodeId, PeerChunkPipeline> pipes)
 {
     private const int LongestBackOff = 8;
-    private static readonly TimeSpan LongestAnswer = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Suspension = TimeSpan.FromSeconds(4); // a longer lag means a paused process
-    private static readonly TimeSpan Absence = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestReplyTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SuspensionDelay = TimeSpan.FromSeconds(4); // a longer lag means a paused process
+    private static readonly TimeSpan AbsenceDuration = TimeSpan.FromSeconds(2);
     private readonly GossipDelays _delays = new(settings.Gossip, counters.Network.Latency);
-    private LearnedDelay _lateness = new(2, settings.Gossip.RepairInterval);
-    private LearnedDelay _answer = new(2, LongestAnswer);
+    private LearnedDelay _lateTimeout = new(2, settings.Gossip.RepairInterval);
+    private LearnedDelay _replyTimeout = new(2, LongestReplyTimeout);
 
     /// <summary>How often a replaced parent has responded again, and so was only slow.</summary>
     private int _returns;
@@ -37,25 +37,25 @@ internal sealed class SilentParents(
     /// </summary>
     public bool IsOriginResponsive { get; set; }
 
-    private TimeSpan Lateness => Limit(_lateness.AtLeast(lost.Lateness));
+    private TimeSpan LateTimeout => Limit(_lateTimeout.AtLeast(lost.LateTimeout));
 
     /// <summary>Records a chunk or a digest of a peer.</summary>
     /// <returns>Whether the message is the reply to a query.</returns>
     public bool OnReceived(NodeId from, bool isChunk, MonotonicTime now)
     {
-        if (!pipes.TryGetValue(from, out PeerPipe? pipe))
+        if (!pipes.TryGetValue(from, out PeerChunkPipeline? pipe))
         {
             return false;
         }
 
-        if (pipe.IsQueried && now - pipe.Queried < Suspension)
+        if (pipe.IsQueried && now - pipe.QueriedAt < SuspensionDelay)
         {
-            _answer.AddLag(now - pipe.Queried);
+            _replyTimeout.AddLag(now - pipe.QueriedAt);
         }
 
         if (isChunk && pipe.Outstanding > 0)
         {
-            _lateness.AddLag(now - pipe.SilentSince);
+            _lateTimeout.AddLag(now - pipe.SilentSince);
         }
 
         if (pipe.AbsentUntil != MonotonicTime.Zero)
@@ -63,19 +63,19 @@ internal sealed class SilentParents(
             _returns++;
         }
 
-        bool isAnswer = !isChunk && pipe.IsAnswerDue;
+        bool isReply = !isChunk && pipe.IsReplyDue;
         pipe.OnReceived(isChunk, now);
-        return isAnswer;
+        return isReply;
     }
 
     /// <summary>Queries the late parents in a payload's trees, and replaces the parents that do not reply.</summary>
     public void Check(Transfer transfer, MonotonicTime now)
     {
         bool isOneAbsent = false;
-        transfer.NextCheck = now + Lateness;
+        transfer.NextCheck = now + LateTimeout;
         foreach (Peer parent in transfer.Requests!.ParentsIn(group.Members))
         {
-            if (parent.Id != transfer.Rumor.Origin && pipes.TryGetValue(parent.Id, out PeerPipe? pipe))
+            if (parent.Id != transfer.Rumor.Origin && pipes.TryGetValue(parent.Id, out PeerChunkPipeline? pipe))
             {
                 if (pipe.Outstanding > 0 && pipe.AbsentUntil <= now)
                 {
@@ -104,9 +104,9 @@ internal sealed class SilentParents(
     /// </summary>
     public void Report(MonotonicTime now)
     {
-        foreach (PeerPipe pipe in pipes.Values)
+        foreach (PeerChunkPipeline pipe in pipes.Values)
         {
-            if (pipe.Outstanding > 0 && LateChunks.IsLate(now - pipe.SilentSince, settings.Membership))
+            if (pipe.Outstanding > 0 && ChunkDelayDetector.IsLate(now - pipe.SilentSince, settings.Membership))
             {
                 counters.Network.LateChunks.Record(pipe.Peer, pipe.SilentSince);
             }
@@ -121,7 +121,7 @@ internal sealed class SilentParents(
 
     private void Replace(ChunkRequests requests, MonotonicTime now) => requests.ReplaceParents(
         group.Members,
-        id => (pipes.TryGetValue(id, out PeerPipe? pipe) && pipe.AbsentUntil > now)
+        id => (pipes.TryGetValue(id, out PeerChunkPipeline? pipe) && pipe.AbsentUntil > now)
             || (requests.AvoidsSlow && group.IsSlow(id)));
 
     /// <summary>
@@ -151,11 +151,11 @@ internal sealed class SilentParents(
     }
 
     /// <summary>Returns when the parent is to be checked next.</summary>
-    private MonotonicTime Check(Transfer transfer, in Peer parent, PeerPipe pipe, MonotonicTime now)
+    private MonotonicTime Check(Transfer transfer, in Peer parent, PeerChunkPipeline pipe, MonotonicTime now)
     {
         if (!pipe.IsQueried)
         {
-            MonotonicTime due = pipe.SilentSince + (Lateness * Math.Min(LongestBackOff, 1 << pipe.Answers));
+            MonotonicTime due = pipe.SilentSince + (LateTimeout * Math.Min(LongestBackOff, 1 << pipe.RepliesSinceChunk));
             if (now < due || transfer.Requests!.Count >= ProtocolLimits.ChunksPerPayload)
             {
                 return now < due ? due : MonotonicTime.Never;
@@ -165,7 +165,7 @@ internal sealed class SilentParents(
             lost.Query(transfer, parent, pipe, now);
         }
 
-        MonotonicTime end = pipe.Queried + Limit(_answer.AtLeast(_delays.Answer));
+        MonotonicTime end = pipe.QueriedAt + Limit(_replyTimeout.AtLeast(_delays.ReplyTimeout));
         if (now < end)
         {
             return end;
@@ -173,7 +173,7 @@ internal sealed class SilentParents(
 
         if (!group.IsLate && (IsOriginResponsive || pipes.Values.Count(one => one.AbsentUntil > now) <= pipes.Count / 4))
         {
-            pipe.AbsentUntil = now + Absence;
+            pipe.AbsentUntil = now + AbsenceDuration;
         }
 
         return MonotonicTime.Never;

@@ -14,7 +14,7 @@ internal sealed class Transfer(
     MonotonicTime now)
 {
     /// <summary>Gets how long after the last request the origin assumes that a member still needs a payload.</summary>
-    public static TimeSpan OwnNeededFor { get; } = TimeSpan.FromSeconds(4);
+    public static TimeSpan OriginRetention { get; } = TimeSpan.FromSeconds(4);
 
     /// <summary>Gets the group's engine.</summary>
     public TransferEngine Owner { get; } = owner;
@@ -81,7 +81,7 @@ internal sealed class Transfer(
     /// <summary>
     /// Gets or sets the members that have acknowledged the payload to this node; null until the first does.
     /// </summary>
-    public HashSet<NodeId>? ConfirmedBy { get; set; }
+    public HashSet<NodeId>? AcknowledgedBy { get; set; }
 
     /// <summary>
     /// Gets or sets a value indicating whether memory is reserved although less than a quarter has arrived.
@@ -95,7 +95,7 @@ internal sealed class Transfer(
     /// Gets until when members may still be fetching the complete payload. Members that have not started to fetch it
     /// notify the origin every second.
     /// </summary>
-    public MonotonicTime NeededUntil => MonotonicTime.Max(Completed, LastPull) + (IsOwn ? OwnNeededFor : TimeSpan.FromSeconds(1));
+    public MonotonicTime NeededUntil => MonotonicTime.Max(Completed, LastPull) + (IsOwn ? OriginRetention : TimeSpan.FromSeconds(1));
 
     public bool IsComplete => Chunks.Held.IsFull;
 

@@ -47,7 +47,7 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
                 return true;
             }
 
-            Transfer? oldest = _complete.Find(transfer => (transfer.IsOwn || !isOwnShareFull) && CanGo(transfer, now));
+            Transfer? oldest = _complete.Find(transfer => (transfer.IsOwn || !isOwnShareFull) && CanEvict(transfer, now));
             if (oldest is null)
             {
                 return false;
@@ -81,7 +81,7 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
     /// <summary>Records that a chunk of an announced payload has arrived.</summary>
     public void OnProgress(Transfer transfer)
     {
-        if (transfer.Chunks.IsGrown)
+        if (transfer.Chunks.HasFullBuffer)
         {
             EndCredit(transfer);
         }
@@ -136,7 +136,7 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
         }
     }
 
-    private bool CanGo(Transfer transfer, MonotonicTime now)
+    private bool CanEvict(Transfer transfer, MonotonicTime now)
     {
         if (IsSpare(transfer))
         {
@@ -145,7 +145,7 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
 
         // A member on a slow link may not have requested this payload yet.
         bool isAwaited = transfer.PublishedTo is not null && transfer.Owner.IsFetchedBy(count: 1, transfer, now);
-        return !isAwaited && now >= transfer.NeededUntil && transfer.Owner.Kept.IsDispensable(transfer, now);
+        return !isAwaited && now >= transfer.NeededUntil && transfer.Owner.Retained.IsDispensable(transfer, now);
     }
 
     /// <summary>
@@ -153,7 +153,7 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
     /// limit fetches from the origin instead, which retains a payload until all members have it.
     /// </summary>
     private bool IsSpare(Transfer transfer) => transfer.IsOwn
-        ? transfer.Owner.IsConfirmed(transfer)
+        ? transfer.Owner.IsAcknowledged(transfer)
         : _completedBytes - transfer.CompletedBytes >= Limit / 8 && transfer.Owner.IsOriginMember(transfer);
 
     private long ChargeOf(long bytes) => Math.Clamp(bytes, -Limit / 2, Limit / 2);

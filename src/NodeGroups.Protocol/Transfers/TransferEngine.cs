@@ -29,7 +29,7 @@ internal sealed class TransferEngine(
     private readonly GossipSettings _settings = settings.Gossip;
     private readonly ChunkRequester _requester = new(group, settings, counters, effects, random);
     private readonly ChunkServer _server = new(group, counters, effects);
-    private readonly PayloadReceipts _receipts = new(group, window, counters, effects);
+    private readonly PayloadAcks _acks = new(group, window, counters, effects);
     private readonly Dictionary<(NodeId Origin, ulong Sequence), Transfer> _transfers = [];
     private readonly TransferQueue _waiting = new();
     private readonly Queue<PublishRumor> _publications = new();
@@ -40,7 +40,7 @@ internal sealed class TransferEngine(
     public MonotonicTime Next { get; private set; } = MonotonicTime.Never;
 
     /// <summary>Gets the complete payloads.</summary>
-    public KeptPayloads Kept => field ??= new KeptPayloads(group, settings, counters, window, _receipts);
+    public RetainedPayloads Retained => field ??= new RetainedPayloads(group, settings, counters, window, _acks);
 
     public int WaitingPublications => _publications.Count;
 
@@ -53,8 +53,8 @@ internal sealed class TransferEngine(
     /// Gets a value indicating whether the <see cref="PayloadWindow"/> throttles this node's publications. The window
     /// needs acknowledgements from all members, and links with limited capacity.
     /// </summary>
-    private bool IsPaced => settings is { AwaitsReceipts: true, RunBytes: > 0 } && group.Members.SelfIndex >= 0
-        && !GroupSize.HasReceiptsOfNeighboursOnly(group.Members.Count);
+    private bool IsThrottled => settings is { AwaitsReceipts: true, RunBytes: > 0 } && group.Members.SelfIndex >= 0
+        && !GroupSize.HasAcksOfNeighboursOnly(group.Members.Count);
 
     /// <summary>
     /// Publishes a payload and reports its ID; returns false if it must wait for capacity or for earlier payloads.
@@ -69,7 +69,7 @@ internal sealed class TransferEngine(
     }
 
     /// <summary>Starts to fetch a payload whose description has arrived for the first time.</summary>
-    public void Begin(RumorMessage rumor, LargeDescription description, in Peer announcer, bool isHistory, MonotonicTime now)
+    public void StartFetching(RumorMessage rumor, LargeDescription description, in Peer announcer, bool isHistory, MonotonicTime now)
     {
         Transfer transfer = new(this, rumor, description, new ChunkStore(description), announcer, now);
         _transfers.Add(transfer.Key, transfer);
@@ -136,19 +136,19 @@ internal sealed class TransferEngine(
     public void Receive(in Peer from, GossipChunkPull pull, MonotonicTime now)
     {
         Transfer? transfer = Find(pull.Origin, pull.Sequence);
-        if (!PayloadReceipts.IsReceipt(pull))
+        if (!PayloadAcks.IsAck(pull))
         {
             if (transfer is { IsOwn: true })
             {
                 window.OnPull(from.Id, now);
             }
 
-            Kept.OnPull(from.Id, pull.Origin, transfer, now);
+            Retained.OnPull(from.Id, pull.Origin, transfer, now);
             _server.Receive(from, pull, transfer, now);
             return;
         }
 
-        _receipts.Receive(from.Id, transfer, now);
+        _acks.Receive(from.Id, transfer, now);
         PublishWaiting(now);
         AdmitWaiting(now);
     }
@@ -177,7 +177,7 @@ internal sealed class TransferEngine(
             Wake(now);
         }
 
-        Kept.OnViewChanged(change);
+        Retained.OnViewChanged(change);
     }
 
     /// <summary>Runs the work that is due: waiting publications, expiry, admission, retries and timeouts.</summary>
@@ -185,7 +185,7 @@ internal sealed class TransferEngine(
     {
         Next = MonotonicTime.Never;
         PublishWaiting(now);
-        Wake(Kept.Expire(now));
+        Wake(Retained.Expire(now));
         AdmitWaiting(now);
         _requester.ReportSilentPeers(now);
         for (int i = 0; i < Active.Count;)
@@ -195,7 +195,7 @@ internal sealed class TransferEngine(
             // Earlier payloads of the same origin use the link first, so their progress counts for this payload too.
             MonotonicTime progress =
                 MonotonicTime.Max(transfer.LastProgress, Active.FirstOf(transfer.Rumor.Origin)!.LastProgress);
-            if ((now - progress) / FindPatience(transfer, now) < _settings.Large.StallTimeout)
+            if ((now - progress) / FindTimeoutFactor(transfer, now) < _settings.Large.StallTimeout)
             {
                 _requester.Retry(transfer, now);
                 Wake(transfer.NextCheck);
@@ -293,7 +293,7 @@ internal sealed class TransferEngine(
         transfer.Requests?.Clear();
         _transfers.Remove(transfer.Key);
         Active.Remove(transfer);
-        Kept.Remove(transfer);
+        Retained.Remove(transfer);
         window.Remove(transfer);
         budget.Release(transfer);
     }
@@ -301,21 +301,21 @@ internal sealed class TransferEngine(
     /// <summary>
     /// Returns whether all members, except silent members, have acknowledged a payload that this node published.
     /// </summary>
-    public bool IsConfirmed(Transfer transfer) => _receipts.AreComplete(transfer, excusesSilent: true);
+    public bool IsAcknowledged(Transfer transfer) => _acks.AreComplete(transfer, excusesSilent: true);
 
-    /// <inheritdoc cref="PayloadReceipts.AreOpen"/>
-    public bool IsFetchedBy(int count, Transfer transfer, MonotonicTime now) => _receipts.AreOpen(count, transfer, excusesStalled: false, now);
+    /// <inheritdoc cref="PayloadAcks.AreFetching"/>
+    public bool IsFetchedBy(int count, Transfer transfer, MonotonicTime now) => _acks.AreFetching(count, transfer, excusesStalled: false, now);
 
     /// <summary>
     /// Returns whether enough members are still fetching a payload, without counting stalled members. A stalled member
     /// needs the payload to stay in memory, but uses no bandwidth.
     /// </summary>
-    public bool IsUnderwayTo(int count, Transfer transfer, MonotonicTime now) =>
-        _receipts.AreOpen(count, transfer, excusesStalled: !group.IsLate, now);
+    public bool IsInFlightTo(int count, Transfer transfer, MonotonicTime now) =>
+        _acks.AreFetching(count, transfer, excusesStalled: !group.IsLate, now);
 
-    /// <inheritdoc cref="PayloadReceipts.IsOpen"/>
+    /// <inheritdoc cref="PayloadAcks.IsFetching"/>
     public bool IsFetchedBy(NodeId member, Transfer transfer, MonotonicTime now) =>
-        group.Members.IndexOf(member) is >= 0 and int index && _receipts.IsOpen(index, transfer, now);
+        group.Members.IndexOf(member) is >= 0 and int index && _acks.IsFetching(index, transfer, now);
 
     /// <summary>Returns whether members can still fetch a payload from its origin.</summary>
     public bool IsOriginMember(Transfer transfer) => group.Members.IndexOf(transfer.Rumor.Origin) >= 0;
@@ -331,12 +331,12 @@ internal sealed class TransferEngine(
     /// origin, so the arrival of any chunk also indicates queues. If the origin is gone, the payload may be incomplete
     /// on every member, so only slow chunks indicate queues.
     /// </remarks>
-    private int FindPatience(Transfer transfer, MonotonicTime now)
+    private int FindTimeoutFactor(Transfer transfer, MonotonicTime now)
     {
         bool doChunksArrive = now < budget.LastChunk + _settings.Large.StallTimeout;
         bool isQueued = group.IsInTouch(transfer.Rumor.Origin, now)
             || (doChunksArrive && (IsOriginMember(transfer) || _requester.AreChunksSlow));
-        return isQueued && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true ? QueuedStreams.Patience : 1;
+        return isQueued && transfer.Requests?.IsLackedBy(transfer.Rumor.Origin) != true ? OriginLag.TimeoutFactor : 1;
     }
 
     private void PublishWaiting(MonotonicTime now)
@@ -364,10 +364,10 @@ internal sealed class TransferEngine(
 
     private bool TryReserveAndPublish(PublishRumor command, MonotonicTime now)
     {
-        if (IsPaced && !window.HasRoom(command.Payload.Length, now))
+        if (IsThrottled && !window.HasCapacity(command.Payload.Length, now))
         {
             _heldSince ??= now;
-            Wake(now + Polling.PauseAfter(now - _heldSince.Value));
+            Wake(now + PollInterval.IntervalAfter(now - _heldSince.Value));
             return false;
         }
 
@@ -403,7 +403,7 @@ internal sealed class TransferEngine(
         }
 
         Keep(transfer, now);
-        if (IsPaced)
+        if (IsThrottled)
         {
             window.Add(transfer);
             transfer.PublishedTo = group.View;
@@ -428,7 +428,7 @@ internal sealed class TransferEngine(
                 transfer.LastProgress = MonotonicTime.Max(transfer.LastProgress, earlier.LastProgress);
             }
 
-            bool isLate = (now - transfer.LastProgress) / FindPatience(transfer, now)
+            bool isLate = (now - transfer.LastProgress) / FindTimeoutFactor(transfer, now)
                 >= (IsOriginMember(transfer) ? _settings.Retention : _settings.Large.StallTimeout);
             if (!isLate && !TryAdmit(transfer, now))
             {
@@ -485,7 +485,7 @@ internal sealed class TransferEngine(
         {
             Keep(transfer, now);
             transfer.Report(TransferState.Completed, effects);
-            _receipts.Send(transfer);
+            _acks.Send(transfer);
         }
         finally
         {
@@ -503,7 +503,7 @@ internal sealed class TransferEngine(
 
     private void Keep(Transfer transfer, MonotonicTime now)
     {
-        Kept.Add(transfer, now);
+        Retained.Add(transfer, now);
         budget.Keep(transfer);
         Wake(now + _settings.Retention);
     }

@@ -9,7 +9,7 @@ namespace NodeGroups.Protocol;
 /// <param name="IsReply">Whether the receiver has made the call.</param>
 internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsReply)
 {
-    private const int ReceiverPlace = 12;
+    private const int ReceiverOffset = 12;
 
     /// <summary>Reads the call of a frame, without decoding the rest.</summary>
     /// <param name="frame">The frame.</param>
@@ -34,7 +34,7 @@ internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsR
             {
                 bool isReply = tag == MessageTag.CallReply;
                 withdraws = isReply ? body[(i + 1)..] is [(byte)CallResult.Refused, ..] : tag == MessageTag.CallCancel;
-                return new CallKey(BinaryPrimitives.ReadUInt128LittleEndian(frame[ReceiverPlace..]), callId, isReply);
+                return new CallKey(BinaryPrimitives.ReadUInt128LittleEndian(frame[ReceiverOffset..]), callId, isReply);
             }
         }
 

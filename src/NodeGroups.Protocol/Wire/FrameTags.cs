@@ -3,9 +3,9 @@ namespace NodeGroups.Protocol;
 /// <summary>Reads the message type of an encoded frame without decoding the frame.</summary>
 internal static class FrameTags
 {
-    private const int TagPlace = 10;
+    private const int TagOffset = 10;
 
-    public static MessageTag Of(ReadOnlySpan<byte> frame) => (MessageTag)frame[TagPlace];
+    public static MessageTag Of(ReadOnlySpan<byte> frame) => (MessageTag)frame[TagOffset];
 
     /// <summary>
     /// Returns whether a frame may overtake queued gossip. Calls and acknowledgements may, because they need to stay in

@@ -99,7 +99,7 @@ internal sealed class LargeDescription
     }
 
     /// <summary>Gets the range of a chunk in the payload.</summary>
-    public Range PlaceOf(int chunk)
+    public Range RangeOf(int chunk)
     {
         int start = chunk * ChunkBytes;
         return start..Math.Min(TotalBytes, start + ChunkBytes);
@@ -109,7 +109,7 @@ internal sealed class LargeDescription
     public int SizeOf(int chunk) => Math.Min(ChunkBytes, TotalBytes - (chunk * ChunkBytes));
 
     /// <summary>Returns whether bytes have the size and checksum of the given chunk.</summary>
-    public bool Fits(int chunk, ReadOnlySpan<byte> bytes)
+    public bool Matches(int chunk, ReadOnlySpan<byte> bytes)
     {
         if ((uint)chunk >= (uint)ChunkCount || bytes.Length != SizeOf(chunk))
         {

@@ -22,8 +22,8 @@ internal static class MessageReader
         MessageTag.GossipControl => ReadControl(ref reader),
         MessageTag.GossipDigest => ReadDigest(ref reader),
         MessageTag.FloorsRequest =>
-            reader.TryReadName(optional: false, out GroupName group) ? new FloorsRequest(group) : null,
-        MessageTag.Floors => ReadFloors(ref reader),
+            reader.TryReadName(optional: false, out GroupName group) ? new WatermarksRequest(group) : null,
+        MessageTag.Floors => ReadWatermarks(ref reader),
         MessageTag.GossipPull => ReadPull(ref reader),
         MessageTag.GossipAges => ReadAges(ref reader),
         MessageTag.RumorTrace => ReadTrace(ref reader),
@@ -133,9 +133,9 @@ internal static class MessageReader
             ? new GossipDigest(group, wantsReply, entries)
             : null;
 
-    private static Floors? ReadFloors(ref WireReader reader) =>
+    private static Watermarks? ReadWatermarks(ref WireReader reader) =>
         ReadDigest(ref reader) is { } digest && reader.TryReadVarint(int.MaxValue, out ulong members)
-            ? new Floors(digest.Group, digest.WantsReply, digest.Entries) { Members = (int)members }
+            ? new Watermarks(digest.Group, digest.WantsReply, digest.Entries) { Members = (int)members }
             : null;
 
     private static bool TryReadEntry(ref WireReader reader, out DigestEntry entry)
@@ -143,13 +143,13 @@ internal static class MessageReader
         entry = null!;
         if (!reader.TryReadNode(out NodeId origin)
             || !reader.TryReadVarint(out ulong oldest)
-            || !reader.TryReadVarint(out ulong floor)
+            || !reader.TryReadVarint(out ulong watermark)
             || !reader.TryReadWords(ProtocolLimits.WordsPerDigestEntry, out ulong[] above))
         {
             return false;
         }
 
-        entry = new DigestEntry(origin, oldest, floor, above);
+        entry = new DigestEntry(origin, oldest, watermark, above);
         return true;
     }
 

@@ -17,8 +17,8 @@ internal static class MessageWriter
         GossipAges m => 48L + m.Group.Value.Length + (2L * WireLimits.VarintBytes * m.Ages.Count),
         RumorTrace m => 56L + m.Group.Value.Length + m.TraceParent.Length,
         GossipDigest m => Bound(m),
-        FloorsRequest m => 16L + m.Group.Value.Length,
-        Floors m => Bound(AsDigest(m)) + WireLimits.VarintBytes,
+        WatermarksRequest m => 16L + m.Group.Value.Length,
+        Watermarks m => Bound(AsDigest(m)) + WireLimits.VarintBytes,
         GossipChunk or GossipChunkPull or GossipChunkDigest => ChunkMessageFormat.Bound((GossipEnvelope)message),
         RumorRun or ReceiptRequest or Receipt => StreamMessageFormat.Bound((GossipEnvelope)message),
         MembershipMessage m => Bound(m.Updates),
@@ -121,11 +121,11 @@ internal static class MessageWriter
                 return MessageTag.RunTrace;
             case GossipChunk or GossipChunkPull or GossipChunkDigest:
                 return ChunkMessageFormat.Write(ref writer, message);
-            case FloorsRequest:
+            case WatermarksRequest:
                 return MessageTag.FloorsRequest;
-            case Floors floors:
-                WriteDigest(ref writer, AsDigest(floors));
-                writer.WriteVarint((uint)floors.Members);
+            case Watermarks watermarks:
+                WriteDigest(ref writer, AsDigest(watermarks));
+                writer.WriteVarint((uint)watermarks.Members);
                 return MessageTag.Floors;
             case RumorRun or ReceiptRequest or Receipt:
                 return StreamMessageFormat.Write(ref writer, message);
@@ -151,7 +151,7 @@ internal static class MessageWriter
 
     /// <summary>A message with low watermarks starts with the body of a digest, in which the flag has a different
     /// meaning.</summary>
-    private static GossipDigest AsDigest(Floors floors) => new(floors.Group, floors.IsComplete, floors.Entries);
+    private static GossipDigest AsDigest(Watermarks watermarks) => new(watermarks.Group, watermarks.IsComplete, watermarks.Entries);
 
     private static void WriteDigest(ref WireWriter writer, GossipDigest message)
     {

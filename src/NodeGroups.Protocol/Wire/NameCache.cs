@@ -11,10 +11,10 @@ namespace NodeGroups.Protocol;
 /// </remarks>
 internal sealed class NameCache
 {
-    private const int FirstPlaces = 32;
+    private const int InitialSlots = 32;
     private const int Limit = 2048;
-    private GroupName[] _names = new GroupName[FirstPlaces];
-    private NodeAddress[] _addresses = new NodeAddress[FirstPlaces];
+    private GroupName[] _names = new GroupName[InitialSlots];
+    private NodeAddress[] _addresses = new NodeAddress[InitialSlots];
     private int _missedNames;
     private int _missedAddresses;
 
@@ -22,10 +22,10 @@ internal sealed class NameCache
     public bool TryGet(ReadOnlySpan<byte> bytes, out GroupName name)
     {
         uint hash = Checksum.Compute(bytes);
-        ref GroupName place = ref _names[hash & (uint)(_names.Length - 1)];
-        if (!place.IsNone && Ascii.Equals(bytes, place.Value))
+        ref GroupName slot = ref _names[hash & (uint)(_names.Length - 1)];
+        if (!slot.IsNone && Ascii.Equals(bytes, slot.Value))
         {
-            name = place;
+            name = slot;
             _missedNames -= _missedNames > 0 ? 1 : 0;
             return true;
         }
@@ -35,12 +35,12 @@ internal sealed class NameCache
             return false;
         }
 
-        if (!place.IsNone && Grow(ref _names, ref _missedNames))
+        if (!slot.IsNone && Grow(ref _names, ref _missedNames))
         {
-            place = ref _names[hash & (uint)(_names.Length - 1)];
+            slot = ref _names[hash & (uint)(_names.Length - 1)];
         }
 
-        place = name;
+        slot = name;
         return true;
     }
 
@@ -48,10 +48,10 @@ internal sealed class NameCache
     public bool TryGet(ReadOnlySpan<byte> host, int port, out NodeAddress address)
     {
         uint hash = Checksum.Compute(host) + (uint)port;
-        ref NodeAddress place = ref _addresses[hash & (uint)(_addresses.Length - 1)];
-        if (place.Port == port && !place.IsNone && Ascii.Equals(host, place.Host))
+        ref NodeAddress slot = ref _addresses[hash & (uint)(_addresses.Length - 1)];
+        if (slot.Port == port && !slot.IsNone && Ascii.Equals(host, slot.Host))
         {
-            address = place;
+            address = slot;
             _missedAddresses -= _missedAddresses > 0 ? 1 : 0;
             return true;
         }
@@ -61,12 +61,12 @@ internal sealed class NameCache
             return false;
         }
 
-        if (!place.IsNone && Grow(ref _addresses, ref _missedAddresses))
+        if (!slot.IsNone && Grow(ref _addresses, ref _missedAddresses))
         {
-            place = ref _addresses[hash & (uint)(_addresses.Length - 1)];
+            slot = ref _addresses[hash & (uint)(_addresses.Length - 1)];
         }
 
-        place = address;
+        slot = address;
         return true;
     }
 
@@ -92,15 +92,15 @@ internal sealed class NameCache
     /// <summary>Counts a collision, which weighs as much as four hits. After too many collisions, it replaces the array
     /// with an empty one of twice the size.</summary>
     /// <returns>Whether the array was replaced.</returns>
-    private static bool Grow<T>(ref T[] places, ref int missed)
+    private static bool Grow<T>(ref T[] slots, ref int missed)
     {
         missed += 4;
-        if (places.Length == Limit || missed < 2 * places.Length)
+        if (slots.Length == Limit || missed < 2 * slots.Length)
         {
             return false;
         }
 
-        places = new T[2 * places.Length];
+        slots = new T[2 * slots.Length];
         missed = 0;
         return true;
     }

@@ -62,7 +62,7 @@ internal static class WireLimits
 
     /// <summary>Truncates an error text to <see cref="ProtocolLimits.ErrorTextBytes"/>, at a character
     /// boundary.</summary>
-    public static string CutErrorText(string text)
+    public static string TruncateErrorText(string text)
     {
         if (text.Length <= ProtocolLimits.ErrorTextBytes / 3)
         {

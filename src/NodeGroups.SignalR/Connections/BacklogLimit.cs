@@ -13,7 +13,7 @@ internal sealed class BacklogLimit(TimeProvider time, long heapBytes = long.MaxV
     /// <summary>
     /// The backlog that any client may have. A server also queues this much for an unresponsive server.
     /// </summary>
-    public const long FreeBytes = 8 << 20;
+    public const long AllowedBytes = 8 << 20;
 
     private const long BurstBytes = 32 << 20;
 
@@ -37,5 +37,5 @@ internal sealed class BacklogLimit(TimeProvider time, long heapBytes = long.MaxV
     }
 
     public bool IsExceeded(long backlogBytes, int otherServers) =>
-        backlogBytes > Math.Min(BurstBytes + (otherServers * FreeBytes), heapBytes / 4) || time.GetElapsedTime(_periodStart) >= s_period;
+        backlogBytes > Math.Min(BurstBytes + (otherServers * AllowedBytes), heapBytes / 4) || time.GetElapsedTime(_periodStart) >= s_period;
 }

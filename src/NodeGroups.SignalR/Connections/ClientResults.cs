@@ -53,27 +53,27 @@ internal sealed class ClientResults
     /// </summary>
     /// <param name="call">The invocation.</param>
     /// <param name="resultType">The type of its result.</param>
-    /// <param name="askAsync">Gets the completion from the client's server.</param>
+    /// <param name="requestAsync">Gets the completion from the client's server.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
     public async Task<CompletionMessage> AwaitElsewhereAsync(
         ClientCall call,
         Type resultType,
-        Func<CancellationToken, Task<CompletionMessage>> askAsync,
+        Func<CancellationToken, Task<CompletionMessage>> requestAsync,
         CancellationToken cancellationToken)
     {
         OpenInvocation invocation = Add(call, resultType, caller: null);
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using CancellationTokenSource cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            Task<CompletionMessage> asking = askAsync(over.Token);
-            await Task.WhenAny((Task)asking, invocation.Task).ConfigureAwait(false);
+            Task<CompletionMessage> requesting = requestAsync(cancellation.Token);
+            await Task.WhenAny((Task)requesting, invocation.Task).ConfigureAwait(false);
             return (invocation.Task.IsCompleted ? await invocation.Task.ConfigureAwait(false) : null)
-                ?? await asking.ConfigureAwait(false);
+                ?? await requesting.ConfigureAwait(false);
         }
         finally
         {
             Remove(call);
-            await over.CancelAsync().ConfigureAwait(false);
+            await cancellation.CancelAsync().ConfigureAwait(false);
         }
     }
 

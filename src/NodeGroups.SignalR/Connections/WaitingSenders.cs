@@ -9,7 +9,7 @@ internal sealed class WaitingSenders(TimeProvider time)
     /// <summary>
     /// A last resort. Normally, SignalR's <c>TransportSendTimeout</c> disconnects a client that does not read.
     /// </summary>
-    private static readonly TimeSpan s_stallLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
     private readonly Queue<(long Number, TaskCompletionSource Written)> _senders = [];
@@ -31,7 +31,7 @@ internal sealed class WaitingSenders(TimeProvider time)
 
             TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
             _senders.Enqueue((number, written));
-            _stallTimer ??= time.CreateTimer(_ => GiveUp(), null, s_stallLimit, Timeout.InfiniteTimeSpan);
+            _stallTimer ??= time.CreateTimer(_ => StopWaiting(), null, s_stallTimeout, Timeout.InfiniteTimeSpan);
             return written.Task;
         }
     }
@@ -46,7 +46,7 @@ internal sealed class WaitingSenders(TimeProvider time)
     }
 
     /// <summary>Releases all senders. New senders do not wait until another message has been written.</summary>
-    public void GiveUp()
+    public void StopWaiting()
     {
         lock (_lock)
         {
@@ -64,7 +64,7 @@ internal sealed class WaitingSenders(TimeProvider time)
 
         if (_senders.Count > 0)
         {
-            _stallTimer?.Change(s_stallLimit, Timeout.InfiniteTimeSpan);
+            _stallTimer?.Change(s_stallTimeout, Timeout.InfiniteTimeSpan);
         }
         else
         {

@@ -26,7 +26,7 @@ internal sealed class SharedBackplanes
                 _entries.Add(entry);
             }
 
-            entry.Containers++;
+            entry.ReferenceCount++;
             return entry.Backplane;
         }
     }
@@ -37,8 +37,8 @@ internal sealed class SharedBackplanes
         lock (_lock)
         {
             Entry entry = _entries.Find(one => one.Backplane == backplane)!;
-            entry.Containers--;
-            if (entry.Containers == 0)
+            entry.ReferenceCount--;
+            if (entry.ReferenceCount == 0)
             {
                 entry.Closed = backplane.DisposeAsync().AsTask();
             }
@@ -49,7 +49,7 @@ internal sealed class SharedBackplanes
 
     private sealed record Entry(INode Node, string Hub, Backplane Backplane)
     {
-        public int Containers { get; set; }
+        public int ReferenceCount { get; set; }
 
         public Task? Closed { get; set; }
     }

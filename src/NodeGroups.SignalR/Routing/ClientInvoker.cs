@@ -13,7 +13,7 @@ internal sealed class ClientInvoker(
     HubChannel channel,
     ServerList serverList,
     ServerRequests requests,
-    HubReport report)
+    HubDiagnostics diagnostics)
 {
     private long _lastNumber;
 
@@ -88,7 +88,7 @@ internal sealed class ClientInvoker(
         catch (Exception exception)
         {
             // The caller is on another server, and gets only the exception's message.
-            report.OnResultNotSerialized(connection.Context.Protocol.Name, exception);
+            diagnostics.OnResultNotSerialized(connection.Context.Protocol.Name, exception);
             throw;
         }
     }

@@ -18,21 +18,21 @@ internal sealed class GrantedMutes(
     /// <summary>
     /// How long this server assumes that a mute lasts: a tenth longer, in case the sender's clock is slower.
     /// </summary>
-    private const long RecordMilliseconds = ReceivedMutes.Milliseconds * 11 / 10;
+    private const long AssumedDurationMilliseconds = ReceivedMutes.DurationMilliseconds * 11 / 10;
 
     /// <summary>
     /// How long the record of an expired mute is kept: until the sender has used the key again or has removed the mute.
     /// Without an unmute, the sender would treat a new client's messages as expendable.
     /// </summary>
-    private const long ExpiredMilliseconds = 3000;
+    private const long RetentionMilliseconds = 3000;
 
     /// <summary>
     /// Makes it atomic to check for connections, record a mute and send it. An unmute therefore follows its mute in the
     /// channel, and no join misses a record.
     /// </summary>
     private readonly Lock _lock = new();
-    private readonly LeaseTable<Grant> _grants = new(time, static grant => grant.End + ExpiredMilliseconds);
-    private readonly RepeatFilter _repeats = new(ReceivedMutes.Milliseconds);
+    private readonly LeaseTable<Grant> _grants = new(time, static grant => grant.End + RetentionMilliseconds);
+    private readonly RepeatFilter _repeats = new(ReceivedMutes.DurationMilliseconds);
 
     /// <summary>Handles a message for which this server has no connection.</summary>
     public void OnUnwanted(Member sender, RouteKey key, long stamp)
@@ -50,10 +50,10 @@ internal sealed class GrantedMutes(
             // Messages that were already in flight need no further mute. Most keys are used only once, so a key is
             // muted only at its second message.
             bool isNeeded = earlier is { Lifting: null }
-                ? stamp - earlier.Stamp >= ReceivedMutes.Milliseconds
+                ? stamp - earlier.Stamp >= ReceivedMutes.DurationMilliseconds
                 : _repeats.IsRepeated(sender.Id, key, now);
             if (isNeeded && connections.Find(key).Length == 0
-                && _grants.TrySet(key, sender.Id, new Grant(sender, stamp, now + RecordMilliseconds)))
+                && _grants.TrySet(key, sender.Id, new Grant(sender, stamp, now + AssumedDurationMilliseconds)))
             {
                 channel.Post(sender, new Mute(key, stamp));
             }
@@ -83,7 +83,7 @@ internal sealed class GrantedMutes(
             channel.Post(grant.Sender, new Request(0, new Unmute(key)));
         }
         else if (await requests
-            .AskAsync(grant.Sender, new Unmute(key), TimeLeft(grant), CancellationToken.None)
+            .RequestAsync(grant.Sender, new Unmute(key), TimeLeft(grant), CancellationToken.None)
             .ConfigureAwait(false) is not { IsFound: true })
         {
             // The sender did not acknowledge, but may still be running. Wait until its mute has expired.

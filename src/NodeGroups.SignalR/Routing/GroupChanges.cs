@@ -12,16 +12,16 @@ internal sealed class GroupChanges(
     GrantedMutes grants,
     HubChannel channel,
     ServerList servers,
-    OwnRole role,
+    RoleAnnouncer role,
     ServerRequests requests,
-    HubReport report,
+    HubDiagnostics diagnostics,
     TimeProvider time)
 {
-    private static readonly TimeSpan s_searchLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan s_searchTimeout = TimeSpan.FromSeconds(30);
 
     public async Task ConnectAsync(HubConnectionContext context)
     {
-        LocalConnection connection = new(context, channel, report, time);
+        LocalConnection connection = new(context, channel, diagnostics, time);
         RouteKey[] keys = connection.UserId.Length > 0
             ? [RouteKey.All, RouteKey.Connection(connection.Id), RouteKey.User(connection.UserId)]
             : [RouteKey.All, RouteKey.Connection(connection.Id)];
@@ -65,7 +65,7 @@ internal sealed class GroupChanges(
 
         // A failed server may only be partitioned. It gets the change when it returns, unless its queue has overflowed.
         (Answer? found, List<Member> silent) = await requests
-            .SearchAsync(servers.In(open), change, s_searchLimit, CancellationToken.None).ConfigureAwait(false);
+            .SearchAsync(servers.In(open), change, s_searchTimeout, CancellationToken.None).ConfigureAwait(false);
         if (found is null && silent.Find(one => servers.Contains(open, one)) is { } server)
         {
             throw new TimeoutException(
@@ -75,7 +75,7 @@ internal sealed class GroupChanges(
     }
 
     /// <summary>Makes a change for another server.</summary>
-    public async Task ServeAsync(Member asker, long requestId, GroupChange change)
+    public async Task ServeAsync(Member requester, long requestId, GroupChange change)
     {
         LocalConnection? connection = connections.FindById(change.ConnectionId);
         if (connection is not null)
@@ -83,7 +83,7 @@ internal sealed class GroupChanges(
             await ApplyAsync(connection, change).ConfigureAwait(false);
         }
 
-        channel.Post(asker, new Answer(requestId, IsFound: connection is not null));
+        channel.Post(requester, new Answer(requestId, IsFound: connection is not null));
     }
 
     private Task ApplyAsync(LocalConnection connection, GroupChange change)

@@ -13,5 +13,5 @@ internal enum MuteState
     /// </summary>
     Expired,
 
-    Holds,
+    Active,
 }

@@ -9,14 +9,14 @@ namespace NodeGroups.SignalR;
 internal sealed class PresenceSearch(
     ConnectionTable connections, HubChannel channel, ServerList serverList, ServerRequests requests)
 {
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
 
     public async Task<HubPresence> FindAsync(RouteKey key, CancellationToken cancellationToken)
     {
         INodeChannel open = await channel.GetAsync(cancellationToken).ConfigureAwait(false);
         IReadOnlyList<Member> servers = serverList.In(open);
         Answer?[] answers = await Task.WhenAll(servers.Select(server => !channel.HasFailed(server)
-            ? requests.AskAsync(server, new PresenceQuery(key), s_limit, cancellationToken)
+            ? requests.RequestAsync(server, new PresenceQuery(key), s_timeout, cancellationToken)
             : Task.FromResult<Answer?>(null))).ConfigureAwait(false);
 
         INode node = channel.Node;
@@ -40,16 +40,16 @@ internal sealed class PresenceSearch(
         return new HubPresence(found, unanswered);
     }
 
-    public void Serve(Member asker, long requestId, PresenceQuery query)
+    public void Serve(Member requester, long requestId, PresenceQuery query)
     {
         Answer answer = new(requestId, IsFound: true);
         try
         {
-            channel.Post(asker, answer with { Connections = List(query.Key) });
+            channel.Post(requester, answer with { Connections = List(query.Key) });
         }
         catch (ArgumentException)
         {
-            channel.Post(asker, answer with { Error = "The list of connections is too long for a message." });
+            channel.Post(requester, answer with { Error = "The list of connections is too long for a message." });
         }
     }
 

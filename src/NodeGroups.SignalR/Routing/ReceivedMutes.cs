@@ -10,14 +10,14 @@ namespace NodeGroups.SignalR;
 /// </remarks>
 internal sealed class ReceivedMutes(TimeProvider time)
 {
-    public const long Milliseconds = 2000;
+    public const long DurationMilliseconds = 2000;
 
     /// <summary>The longest that an expired mute is remembered. It outlasts the queue of a failed server.</summary>
-    private const long MemoryMilliseconds = 120_000;
+    private const long RetentionMilliseconds = 120_000;
 
     /// <summary>An expired mute is remembered only while its key is in use, which keeps the table small.</summary>
     private readonly LeaseTable<Entry> _mutes =
-        new(time, static mute => Math.Min(mute.LastUse + Milliseconds, mute.Arrival + MemoryMilliseconds));
+        new(time, static mute => Math.Min(mute.LastUse + DurationMilliseconds, mute.Arrival + RetentionMilliseconds));
 
     /// <summary>Gets the timestamp for an outgoing message.</summary>
     public long Now => _mutes.Now;
@@ -47,10 +47,10 @@ internal sealed class ReceivedMutes(TimeProvider time)
             foreach ((NodeId server, Entry mute) in mutes)
             {
                 mute.LastUse = now;
-                MuteState ofEarlierKeys = muted?.GetValueOrDefault(server) ?? MuteState.Holds;
+                MuteState ofEarlierKeys = muted?.GetValueOrDefault(server) ?? MuteState.Active;
                 if (ofEarlierKeys != MuteState.None)
                 {
-                    ofKey[server] = now < mute.Stamp + Milliseconds ? ofEarlierKeys : MuteState.Expired;
+                    ofKey[server] = now < mute.Stamp + DurationMilliseconds ? ofEarlierKeys : MuteState.Expired;
                 }
             }
 

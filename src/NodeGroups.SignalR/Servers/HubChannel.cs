@@ -101,12 +101,12 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
 
     /// <summary>Queues a packet in order, without waiting for space.</summary>
     /// <exception cref="ArgumentException">The packet is too large.</exception>
-    public void Post(Member server, Note note) => _ = PostAsync(server, note);
+    public void Post(Member server, HubPacket packet) => _ = PostAsync(server, packet);
 
     /// <summary>Queues a packet in order.</summary>
     /// <returns>False if the node lacks the channel, has left or failed long ago, or if this channel has closed.</returns>
     /// <exception cref="ArgumentException">The packet is too large.</exception>
-    public Task<bool> PostAsync(Member server, Note note) => PostAsync(server, NoteWriter.Write(note));
+    public Task<bool> PostAsync(Member server, HubPacket packet) => PostAsync(server, HubPacketWriter.Write(packet));
 
     /// <summary>Runs an action if the node stops before this is disposed. The receiver is not notified of that.</summary>
     public async Task RunAtNodeStopAsync(Action action)
@@ -133,11 +133,11 @@ internal sealed class HubChannel(INode node, string hub) : IAsyncDisposable
         }
     }
 
-    private async Task<bool> PostAsync(Member server, byte[] note)
+    private async Task<bool> PostAsync(Member server, byte[] packet)
     {
         // If the channel has closed, the server learns that from the channel, and expects no more packets.
         bool isQueued = false;
-        await UseAsync(async channel => isQueued = await channel.SendAsync(server, note).ConfigureAwait(false))
+        await UseAsync(async channel => isQueued = await channel.SendAsync(server, packet).ConfigureAwait(false))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return isQueued;
     }

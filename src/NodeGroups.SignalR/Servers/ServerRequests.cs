@@ -11,8 +11,8 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
 
     /// <summary>Sends a request to a server. The request is queued when this method returns.</summary>
     /// <returns>The reply; null if the server was lost, or has not replied in time.</returns>
-    public async Task<Answer?> AskAsync(
-        Member server, Question question, TimeSpan limit, CancellationToken cancellationToken)
+    public async Task<Answer?> RequestAsync(
+        Member server, HubQuery query, TimeSpan timeout, CancellationToken cancellationToken)
     {
         OpenRequest request = new(server.Id);
         long id;
@@ -30,7 +30,7 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
 
         try
         {
-            _ = EndUnlessQueuedAsync(channel.PostAsync(server, new Request(id, question)), id, request);
+            _ = EndUnlessQueuedAsync(channel.PostAsync(server, new Request(id, query)), id, request);
 
             // Check only after registering the request, so that a failure is either seen here or reported later.
             if (channel.HasFailed(server))
@@ -38,7 +38,7 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
                 request.TrySetResult(null);
             }
 
-            await ((Task)request.Task).WaitAsync(limit, time, cancellationToken)
+            await ((Task)request.Task).WaitAsync(timeout, time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
             return request.Task.IsCompleted ? await request.Task.ConfigureAwait(false) : null;
@@ -57,14 +57,14 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
     /// <summary>Queries all servers concurrently, until one replies that it has the connection.</summary>
     /// <returns>That reply, or null, and the servers that were lost or had timed out by then.</returns>
     public async Task<(Answer? Found, List<Member> Silent)> SearchAsync(
-        IReadOnlyList<Member> servers, Question question, TimeSpan limit, CancellationToken cancellationToken)
+        IReadOnlyList<Member> servers, HubQuery query, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task<(Member, Answer?)>[] asking = [.. servers.Select(AskOneAsync)];
+        using CancellationTokenSource cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task<(Member, Answer?)>[] pending = [.. servers.Select(RequestOneAsync)];
         List<Member> silent = [];
         try
         {
-            await foreach (Task<(Member, Answer?)> ended in Task.WhenEach(asking).ConfigureAwait(false))
+            await foreach (Task<(Member, Answer?)> ended in Task.WhenEach(pending).ConfigureAwait(false))
             {
                 (Member server, Answer? answer) = await ended.ConfigureAwait(false);
                 if (answer is { IsFound: true })
@@ -82,11 +82,11 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
         }
         finally
         {
-            await over.CancelAsync().ConfigureAwait(false);
+            await cancellation.CancelAsync().ConfigureAwait(false);
         }
 
-        async Task<(Member, Answer?)> AskOneAsync(Member server) =>
-            (server, await AskAsync(server, question, limit, over.Token).ConfigureAwait(false));
+        async Task<(Member, Answer?)> RequestOneAsync(Member server) =>
+            (server, await RequestAsync(server, query, timeout, cancellation.Token).ConfigureAwait(false));
     }
 
     /// <summary>Completes a request with its reply. A late reply is ignored.</summary>
@@ -107,7 +107,7 @@ internal sealed class ServerRequests(HubChannel channel, TimeProvider time)
     public void AbandonAll() => Abandon(static _ => true);
 
     /// <summary>Ends the requests to a node that lacks the channel, and so has no connection.</summary>
-    public void AnswerNotFound(Member node)
+    public void CompleteAsNotFound(Member node)
     {
         lock (_lock)
         {

@@ -6,8 +6,8 @@ namespace NodeGroups.Simulation;
 /// The invariant that a node never replaces a member's state with an older one while it remembers the member. As in
 /// SWIM, states are ordered by incarnation and then by status.
 /// </summary>
-/// <param name="memory">How long an observer remembers dead members.</param>
-internal sealed class PrecedenceNeverDecreases(TimeSpan memory) : IInvariant
+/// <param name="retention">How long an observer remembers dead members.</param>
+internal sealed class PrecedenceNeverDecreases(TimeSpan retention) : IInvariant
 {
     private readonly Dictionary<(NodeId Observer, NodeId Member), (uint Incarnation, MemberStatus Status)> _known = [];
     private readonly Dictionary<(NodeId Observer, NodeId Member), MonotonicTime> _gone = [];
@@ -19,7 +19,7 @@ internal sealed class PrecedenceNeverDecreases(TimeSpan memory) : IInvariant
         switch (observation)
         {
             case ViewChanged changed when changed.Change.Group == GroupName.All:
-                NoteGone(changed);
+                RecordGone(changed);
                 return JudgeAll(changed.Observer, changed.Change.Failed)
                     ?? JudgeAll(changed.Observer, changed.Change.Current.Members);
             case ViewRead read when read.View.Group == GroupName.All:
@@ -29,11 +29,11 @@ internal sealed class PrecedenceNeverDecreases(TimeSpan memory) : IInvariant
         }
     }
 
-    private void NoteGone(ViewChanged changed)
+    private void RecordGone(ViewChanged changed)
     {
         foreach (Member member in changed.Change.Joined)
         {
-            if (_gone.Remove((changed.Observer, member.Id), out MonotonicTime since) && changed.At - since >= memory)
+            if (_gone.Remove((changed.Observer, member.Id), out MonotonicTime since) && changed.At - since >= retention)
             {
                 _known.Remove((changed.Observer, member.Id));
             }

@@ -101,7 +101,7 @@ public sealed record SpreadOptions
         SpreadStrategy.Broadcast => Nodes - 1,
         SpreadStrategy.Push when Mode == PushMode.Die =>
             (Fanout ?? NodeGroups.Fanout.ForReliability(0.999999)).For(Nodes, Loss, Crash),
-        SpreadStrategy.Ring => FanoutInUse.RingsFor(Fanout ?? NodeGroups.Fanout.Constant(4), Nodes, Loss, Crash),
+        SpreadStrategy.Ring => EffectiveFanout.RingsFor(Fanout ?? NodeGroups.Fanout.Constant(4), Nodes, Loss, Crash),
         _ => (Fanout ?? NodeGroups.Fanout.Constant(1)).For(Nodes, Loss, Crash),
     };
 

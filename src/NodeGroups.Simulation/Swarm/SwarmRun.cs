@@ -13,7 +13,7 @@ public sealed class SwarmRun
 {
     private const int BurstDoublings = 8;
 
-    private static readonly TimeSpan ComplaintInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LivenessCheckInterval = TimeSpan.FromMilliseconds(100);
     private static readonly GroupName StableGroup = new("stable");
     private static readonly GroupName LooseGroup = new("loose");
 
@@ -22,7 +22,7 @@ public sealed class SwarmRun
     private readonly Simulation _simulation;
     private readonly DeterministicRandom _random;
     private readonly List<SimulatedNode> _nodes = [];
-    private readonly List<RumorId> _owed = [];
+    private readonly List<RumorId> _expectedRumors = [];
     private MonotonicTime _safetyEnd;
     private int _stableCount;
     private int _waiting;
@@ -66,14 +66,14 @@ public sealed class SwarmRun
         EndFaults();
         MonotonicTime healed = _simulation.Now;
         MonotonicTime limit = healed + _options.LivenessLimit;
-        while (FindComplaint() is string complaint)
+        while (FindLivenessProblem() is string complaint)
         {
             if (_simulation.Now >= limit)
             {
                 throw new SimulationTimeoutException(_simulation.Describe($"Liveness: {complaint}"));
             }
 
-            _simulation.Run(ComplaintInterval);
+            _simulation.Run(LivenessCheckInterval);
         }
 
         return new SwarmResult(
@@ -196,7 +196,7 @@ public sealed class SwarmRun
             node.Group(StableGroup).Gossip(topic, Encoding.UTF8.GetBytes(text), id =>
             {
                 _waiting--;
-                _owed.Add(id);
+                _expectedRumors.Add(id);
             });
         }
         else
@@ -230,7 +230,7 @@ public sealed class SwarmRun
         }
     }
 
-    private string? FindComplaint()
+    private string? FindLivenessProblem()
     {
         NodeId[] running = [.. _nodes.Where(static n => n.IsRunning).Select(static n => n.Id).Order()];
         foreach (SimulatedNode node in _nodes.Where(static n => n.IsRunning))
@@ -250,9 +250,9 @@ public sealed class SwarmRun
         foreach (SimulatedNode node in Stable)
         {
             HashSet<RumorId> had = [.. node.Group(StableGroup).Received.Select(static r => r.Id)];
-            if (_owed.FindIndex(id => !had.Contains(id)) is >= 0 and int missing)
+            if (_expectedRumors.FindIndex(id => !had.Contains(id)) is >= 0 and int missing)
             {
-                return $"{node} misses {_owed[missing]}, one of {_owed.Count(id => !had.Contains(id))}.";
+                return $"{node} misses {_expectedRumors[missing]}, one of {_expectedRumors.Count(id => !had.Contains(id))}.";
             }
         }
 

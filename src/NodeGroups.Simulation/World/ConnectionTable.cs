@@ -6,24 +6,24 @@ namespace NodeGroups.Simulation;
 /// Tracks the open connections of one simulated process. The first frame that arrives opens a connection, and idle
 /// connections close by the rules of the TCP transport.
 /// </summary>
-internal sealed class ConnectionTable(NodeLife owner)
+internal sealed class ConnectionTable(SimulatedProcess owner)
 {
     /// <summary>The default of the transport's <c>IdleTimeout</c>.</summary>
     private static readonly TimeSpan s_idleTimeout = TimeSpan.FromMinutes(5);
 
-    private readonly Dictionary<NodeLife, Connection> _open = [];
+    private readonly Dictionary<SimulatedProcess, Connection> _open = [];
     private MonotonicTime _nextIdleCheck;
 
     public int Count => _open.Count;
 
     /// <summary>Gets the other ends, in the order of their nodes.</summary>
-    public NodeLife[] Peers => [.. _open.Keys.OrderBy(static peer => peer.Node.Index)];
+    public SimulatedProcess[] Peers => [.. _open.Keys.OrderBy(static peer => peer.Node.Index)];
 
-    public bool IsOpenTo(NodeLife other) => _open.ContainsKey(other);
+    public bool IsOpenTo(SimulatedProcess other) => _open.ContainsKey(other);
 
     /// <summary>Records that a frame of this process has arrived at another.</summary>
     /// <returns>Whether the frame is the first that this process has sent on the connection.</returns>
-    public bool Use(NodeLife other, MonotonicTime now)
+    public bool Use(SimulatedProcess other, MonotonicTime now)
     {
         if (!_open.TryGetValue(other, out Connection? connection))
         {
@@ -34,14 +34,14 @@ internal sealed class ConnectionTable(NodeLife owner)
         return connection.Senders.Add(owner);
     }
 
-    public void Close(NodeLife other)
+    public void Close(SimulatedProcess other)
     {
         _open.Remove(other);
         other.Connections._open.Remove(owner);
     }
 
     /// <summary>Returns the other ends of the connections that this process closes now.</summary>
-    public NodeLife[] FindUnused(MonotonicTime now)
+    public SimulatedProcess[] FindUnused(MonotonicTime now)
     {
         if (Count <= SpareConnections.Kept && now < _nextIdleCheck)
         {
@@ -49,8 +49,8 @@ internal sealed class ConnectionTable(NodeLife owner)
         }
 
         _nextIdleCheck = now + (s_idleTimeout / 10);
-        (NodeLife Peer, TimeSpan Idle)[] open = [.. Peers.Select(peer => (peer, now - _open[peer].LastUse))];
-        IEnumerable<NodeLife> idle = open.Where(static one => one.Idle > s_idleTimeout).Select(static one => one.Peer);
+        (SimulatedProcess Peer, TimeSpan Idle)[] open = [.. Peers.Select(peer => (peer, now - _open[peer].LastUse))];
+        IEnumerable<SimulatedProcess> idle = open.Where(static one => one.Idle > s_idleTimeout).Select(static one => one.Peer);
         return [.. idle.Union(SpareConnections.Choose(open))];
     }
 
@@ -58,6 +58,6 @@ internal sealed class ConnectionTable(NodeLife owner)
     {
         public MonotonicTime LastUse { get; set; }
 
-        public HashSet<NodeLife> Senders { get; } = new(2);
+        public HashSet<SimulatedProcess> Senders { get; } = new(2);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class EventQueue
     /// <summary>Gets the time of the first event; <see cref="long.MaxValue"/> when there is none.</summary>
     public long NextTicks => Count == 0 ? long.MaxValue : _events.Peek().Ticks;
 
-    public void Push(long ticks, EventKind kind, NodeLife? life, object? data) =>
+    public void Push(long ticks, EventKind kind, SimulatedProcess? life, object? data) =>
         _events.Enqueue(new SimulationEvent(ticks, kind, life, data), (ticks, _sequence++));
 
     public SimulationEvent Pop() => _events.Dequeue();

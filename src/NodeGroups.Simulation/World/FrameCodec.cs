@@ -11,7 +11,7 @@ internal sealed class FrameCodec(Simulation simulation)
     private readonly ArrayBufferWriter<byte> _again = new();
 
     /// <summary>Encodes a message and reads it back as the receiver will.</summary>
-    public Flight Pack(NodeLife sender, in Peer to, SimulatedNode? target, ProtocolMessage message)
+    public FrameInFlight Pack(SimulatedProcess sender, in Peer to, SimulatedNode? target, ProtocolMessage message)
     {
         _buffer.ResetWrittenCount();
         MessageCodec.Encode(to.Id, message, _buffer);
@@ -29,7 +29,7 @@ internal sealed class FrameCodec(Simulation simulation)
         simulation.Coverage.BytesSent += frame.Length;
         ulong hash = HashOf(frame);
         simulation.Record(TranscriptKind.Sent, sender.Node.Index, target?.Index ?? -1, hash, message);
-        return new Flight(sender, to, target, decoded ?? message, hash);
+        return new FrameInFlight(sender, to, target, decoded ?? message, hash);
     }
 
     private static ulong HashOf(ReadOnlySpan<byte> frame)

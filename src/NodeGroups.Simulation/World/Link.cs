@@ -16,5 +16,5 @@ internal sealed class Link
     public long LastArrival { get; set; }
 
     /// <summary>Gets the waiting frames.</summary>
-    public List<Flight> Held { get; } = [];
+    public List<FrameInFlight> Held { get; } = [];
 }

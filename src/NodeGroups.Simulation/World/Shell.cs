@@ -14,8 +14,8 @@ internal static class Shell
     /// </summary>
     public static void Deliver(this Simulation simulation, in SimulationEvent happening)
     {
-        Flight flight = (Flight)happening.Data!;
-        NodeLife? receiver = flight.Target?.Life;
+        FrameInFlight flight = (FrameInFlight)happening.Data!;
+        SimulatedProcess? receiver = flight.Target?.Life;
         int target = flight.Target?.Index ?? -1;
         int sender = flight.Sender.Node.Index;
         if (receiver is not { IsRunning: true })
@@ -45,7 +45,7 @@ internal static class Shell
     /// <summary>Handles a deadline or a signal of a process.</summary>
     public static void HandleAtLife(this Simulation simulation, in SimulationEvent happening)
     {
-        NodeLife life = happening.Life!;
+        SimulatedProcess life = happening.Life!;
         if (life.IsRunning && happening.Data is ReportPeerSignal report)
         {
             simulation.Record(TranscriptKind.Signal, life.Node.Index, -1, (ulong)report.Signal, report);
@@ -55,7 +55,7 @@ internal static class Shell
     }
 
     /// <summary>Ends a process, and signals this on each of its connections.</summary>
-    public static void EndLife(this Simulation simulation, NodeLife life, PeerSignal signal)
+    public static void EndLife(this Simulation simulation, SimulatedProcess life, PeerSignal signal)
     {
         if (!life.IsRunning)
         {
@@ -69,7 +69,7 @@ internal static class Shell
         TranscriptKind kind = crashed ? TranscriptKind.Crashed : TranscriptKind.Left;
         simulation.Record(kind, life.Node.Index, -1, life.Id.High, life.Id.ToShortString());
         simulation.Observe(new LifeEnded(simulation.Now, life.Id));
-        foreach (NodeLife other in life.Connections.Peers)
+        foreach (SimulatedProcess other in life.Connections.Peers)
         {
             life.Connections.Close(other);
             simulation.Signal(other, life.Peer, life.Node, signal);
@@ -77,9 +77,9 @@ internal static class Shell
     }
 
     /// <summary>Closes the idle connections of a process, without losing any frames.</summary>
-    public static void CloseUnused(this Simulation simulation, NodeLife life)
+    public static void CloseUnused(this Simulation simulation, SimulatedProcess life)
     {
-        foreach (NodeLife other in life.Connections.FindUnused(simulation.Now))
+        foreach (SimulatedProcess other in life.Connections.FindUnused(simulation.Now))
         {
             life.Connections.Close(other);
             simulation.SignalAtOnce(life, other, PeerSignal.Finished);
@@ -87,14 +87,14 @@ internal static class Shell
         }
     }
 
-    public static void OnViewChanged(this Simulation simulation, NodeLife life, GroupViewChange change)
+    public static void OnViewChanged(this Simulation simulation, SimulatedProcess life, GroupViewChange change)
     {
         simulation.Record(TranscriptKind.ViewChanged, life.Node.Index, -1, change.Current.Version, change);
         simulation.Observe(new ViewChanged(simulation.Now, life.Id, change));
     }
 
     public static void OnRumor(
-        this Simulation simulation, NodeLife life, RumorMessage rumor, bool isMember, MessageOrder order)
+        this Simulation simulation, SimulatedProcess life, RumorMessage rumor, bool isMember, MessageOrder order)
     {
         simulation.Coverage.RumorsDelivered++;
         simulation.Record(TranscriptKind.Rumor, life.Node.Index, -1, rumor.Sequence ^ rumor.Origin.High, rumor);
@@ -103,13 +103,13 @@ internal static class Shell
             rumor.Id, rumor.Topic, rumor.Payload, rumor.Hops, simulation.Now, life.Id));
     }
 
-    public static void OnLoss(this Simulation simulation, NodeLife life, RumorId first, long count)
+    public static void OnLoss(this Simulation simulation, SimulatedProcess life, RumorId first, long count)
     {
         simulation.Observe(new LossReported(simulation.Now, life.Id, first, count));
-        life.Node.Group(first.Group).Note(new ReportedLoss(first, count, simulation.Now, life.Id));
+        life.Node.Group(first.Group).Record(new ReportedLoss(first, count, simulation.Now, life.Id));
     }
 
-    public static void OnNotice(this Simulation simulation, NodeLife life, ProtocolNotice notice)
+    public static void OnNotice(this Simulation simulation, SimulatedProcess life, ProtocolNotice notice)
     {
         Coverage coverage = simulation.Coverage;
         coverage.Suspicions += notice.Kind == ProtocolNoticeKind.MemberSuspected ? 1 : 0;
@@ -120,7 +120,7 @@ internal static class Shell
 
     /// <summary>Fails the run. Otherwise repair would deliver the rumors, and the results would describe code that has
     /// not run.</summary>
-    public static void OnStrategyFailed(this Simulation simulation, NodeLife life, ProtocolNotice notice)
+    public static void OnStrategyFailed(this Simulation simulation, SimulatedProcess life, ProtocolNotice notice)
     {
         simulation.OnNotice(life, notice);
         simulation.Fail(
@@ -133,7 +133,7 @@ internal static class Shell
     /// Opens or uses the connection on which a frame has arrived. Each end gets the signal <c>Connected</c> when its
     /// own first frame has arrived.
     /// </summary>
-    private static void Connect(this Simulation simulation, NodeLife sender, NodeLife receiver)
+    private static void Connect(this Simulation simulation, SimulatedProcess sender, SimulatedProcess receiver)
     {
         if (!sender.IsRunning)
         {
@@ -147,7 +147,7 @@ internal static class Shell
         }
     }
 
-    private static void SignalAtOnce(this Simulation simulation, NodeLife life, NodeLife about, PeerSignal signal)
+    private static void SignalAtOnce(this Simulation simulation, SimulatedProcess life, SimulatedProcess about, PeerSignal signal)
     {
         if (simulation.Options.EvidenceSignals)
         {
@@ -157,7 +157,7 @@ internal static class Shell
     }
 
     private static void Signal(
-        this Simulation simulation, NodeLife receiver, in Peer about, SimulatedNode? source, PeerSignal signal)
+        this Simulation simulation, SimulatedProcess receiver, in Peer about, SimulatedNode? source, PeerSignal signal)
     {
         if (simulation.Options.EvidenceSignals)
         {

@@ -79,9 +79,9 @@ public sealed class SimulatedGroup
     internal (int Count, long Bytes) MeasureWaiting(NodeId origin) =>
         _node.RunningLife.Machine.MeasureWaiting(Name, origin);
 
-    internal void Note(TransferProgress progress) => _transfers[progress.Rumor] = progress;
+    internal void Record(TransferProgress progress) => _transfers[progress.Rumor] = progress;
 
-    internal void Note(ReportedLoss loss)
+    internal void Record(ReportedLoss loss)
     {
         LostCount += loss.Count;
         _losses.Add(loss);

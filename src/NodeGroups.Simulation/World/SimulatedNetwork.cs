@@ -146,9 +146,9 @@ public sealed class SimulatedNetwork
         Heal();
     }
 
-    internal void Send(NodeLife sender, in Peer to, ProtocolMessage message)
+    internal void Send(SimulatedProcess sender, in Peer to, ProtocolMessage message)
     {
-        Flight flight = _codec.Pack(sender, to, _simulation.FindNode(to.Address), message);
+        FrameInFlight flight = _codec.Pack(sender, to, _simulation.FindNode(to.Address), message);
         Coverage coverage = _simulation.Coverage;
         coverage.Sent++;
         Link? link = flight.Target is null ? null : LinkOf(sender.Node, flight.Target);
@@ -173,7 +173,7 @@ public sealed class SimulatedNetwork
 
     /// <summary>Signals something about a peer to a process after the latency of the link, unless the link is
     /// cut.</summary>
-    internal void Signal(NodeLife receiver, in Peer about, SimulatedNode? source, PeerSignal signal)
+    internal void Signal(SimulatedProcess receiver, in Peer about, SimulatedNode? source, PeerSignal signal)
     {
         Link? link = source is null ? null : LinkOf(source, receiver.Node);
         if (!receiver.IsRunning || link is { IsCut: true })
@@ -197,7 +197,7 @@ public sealed class SimulatedNetwork
         return value;
     }
 
-    private void Post(Flight flight, Link? link)
+    private void Post(FrameInFlight flight, Link? link)
     {
         long arrival = _simulation.Now.Ticks + (link?.Latency ?? Latency).Draw(_latencyRandom).Ticks;
         if (Strikes(Reordering, _reorderingRandom))
@@ -223,7 +223,7 @@ public sealed class SimulatedNetwork
     private void Release(Link link)
     {
         link.IsHeld = false;
-        foreach (Flight flight in link.Held)
+        foreach (FrameInFlight flight in link.Held)
         {
             Post(flight, link);
         }

@@ -9,7 +9,7 @@ public sealed class SimulatedNode
     private readonly Func<MachineSettings, MachineSettings>? _configure;
     private readonly Dictionary<GroupName, SimulatedGroup> _groups = [];
     private readonly Dictionary<string, Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>> _handlers = [];
-    private NodeLife? _life;
+    private SimulatedProcess? _life;
     private int _lives;
 
     internal SimulatedNode(
@@ -82,9 +82,9 @@ public sealed class SimulatedNode
     /// name.</summary>
     public IReadOnlyDictionary<string, int> TableSizes => Life!.Machine.TableSizes;
 
-    internal NodeLife? Life => _life;
+    internal SimulatedProcess? Life => _life;
 
-    internal NodeLife RunningLife => _life is { IsRunning: true } life
+    internal SimulatedProcess RunningLife => _life is { IsRunning: true } life
         ? life
         : throw new InvalidOperationException($"{Name} is not running.");
 

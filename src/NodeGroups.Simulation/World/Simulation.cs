@@ -173,7 +173,7 @@ public sealed class Simulation : IDisposable
         }
     }
 
-    internal NodeLife CreateLife(SimulatedNode node, int number, Func<MachineSettings, MachineSettings>? configure)
+    internal SimulatedProcess CreateLife(SimulatedNode node, int number, Func<MachineSettings, MachineSettings>? configure)
     {
         MachineSettings own = new()
         {
@@ -192,7 +192,7 @@ public sealed class Simulation : IDisposable
             : configure(own) with { Id = own.Id, Name = own.Name, Address = own.Address, RandomSeed = own.RandomSeed };
         Record(TranscriptKind.Started, node.Index, -1, settings.Id.High, settings.Id.ToShortString());
         Observe(new LifeStarted(Now, settings.Id, node.Name, node.Address));
-        return new NodeLife(this, node, new NodeMachine(settings));
+        return new SimulatedProcess(this, node, new NodeMachine(settings));
     }
 
     internal SimulatedNode? FindNode(NodeAddress address) => _byAddress.GetValueOrDefault(address);

@@ -65,5 +65,5 @@ internal sealed class HostPlatform(
     public override string DrawSecret(int digits) =>
         new([.. Enumerable.Range(0, digits).Select(_ => "0123456789abcdef"[(int)(DrawSeed() % 16)])]);
 
-    public override ProcessFigures ReadFigures() => new(_processId, HeapUsedBytes: 0, HeapTotalBytes: 0);
+    public override ProcessStatistics ReadStatistics() => new(_processId, HeapUsedBytes: 0, HeapTotalBytes: 0);
 }

@@ -28,7 +28,7 @@ internal sealed class HostProcess
     private readonly string _name;
     private readonly HostClock _clock;
     private readonly long _createdAt;
-    private readonly ProcessSleep _sleep;
+    private readonly ProcessSuspension _suspension;
     private readonly ProcessNetwork _network;
     private readonly DiskAccess _disk;
     private readonly TranscriptLoggers _loggers;
@@ -41,8 +41,8 @@ internal sealed class HostProcess
     private readonly TaskCompletionSource<ExceptionDispatchInfo?> _exited =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private TimeSpan _startLimit;
-    private TimeSpan _stopLimit;
+    private TimeSpan _startupTimeout;
+    private TimeSpan _shutdownTimeout;
     private bool _stopsOnException;
     private volatile bool _stopsItself;
 
@@ -52,7 +52,7 @@ internal sealed class HostProcess
         (_world, _name) = (world, plan.Name);
         _clock = new HostClock(world.Clock, plan.ClockOffset, () => plan.Endpoint.Lag);
         _createdAt = _clock.GetTimestamp();
-        _sleep = new ProcessSleep(world, plan, _clock);
+        _suspension = new ProcessSuspension(world, plan, _clock);
         _network = new ProcessNetwork(world.Network, plan.Endpoint);
         _disk = new DiskAccess(plan.Disk, _clock, plan.Random.Split("disk"));
         _loggers = new TranscriptLoggers(world.Transcript, plan.Name);
@@ -74,7 +74,7 @@ internal sealed class HostProcess
     /// <exception cref="OperationCanceledException">The process died or was stopped meanwhile.</exception>
     public async Task StartAsync()
     {
-        _ = LiveAsync();
+        _ = RunLifecycleAsync();
         if (await Task.WhenAny(_started.Task, _died.Task).ConfigureAwait(false) != _started.Task)
         {
             throw new OperationCanceledException(
@@ -101,14 +101,14 @@ internal sealed class HostProcess
     public void Die(PeerSignal signal)
     {
         _loggers.Mute();
-        _sleep.Die();
+        _suspension.Die();
         _network.End(signal);
         _disk.End();
         _died.TrySetResult();
     }
 
-    /// <inheritdoc cref="ProcessSleep.Pause"/>
-    public void Pause(TimeSpan duration) => _sleep.Pause(duration);
+    /// <inheritdoc cref="ProcessSuspension.Pause"/>
+    public void Pause(TimeSpan duration) => _suspension.Pause(duration);
 
     /// <summary>Lets a process stop even if it is paused or dead, so that it releases its real resources.</summary>
     /// <exception cref="TimeoutException">A process that has not died ignores its shutdown timeout.</exception>
@@ -120,9 +120,9 @@ internal sealed class HostProcess
         }
 
         _stopRequested.TrySetResult();
-        _sleep.Release();
+        _suspension.Release();
         TimeSpan limit = s_releaseGrace
-            + (_stopLimit >= TimeSpan.Zero && _stopLimit < s_releaseLimit ? _stopLimit : s_releaseLimit);
+            + (_shutdownTimeout >= TimeSpan.Zero && _shutdownTimeout < s_releaseLimit ? _shutdownTimeout : s_releaseLimit);
         await ((Task)_exited.Task).WaitAsync(limit, _world.Clock)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (HasDied)
@@ -161,14 +161,14 @@ internal sealed class HostProcess
         {
             Platform = platform,
             KnowsRunningMembers = plan.Seeds is not null,
-            FindShutdownTimeout = () => _stopLimit,
-            FindStartupTimeout = () => _startLimit,
+            FindShutdownTimeout = () => _shutdownTimeout,
+            FindStartupTimeout = () => _startupTimeout,
         });
         services.PostConfigure<HostOptions>(options =>
         {
             // The host would measure these with real timers.
-            (_startLimit, options.StartupTimeout) = (options.StartupTimeout, Timeout.InfiniteTimeSpan);
-            (_stopLimit, options.ShutdownTimeout) = (options.ShutdownTimeout, Timeout.InfiniteTimeSpan);
+            (_startupTimeout, options.StartupTimeout) = (options.StartupTimeout, Timeout.InfiniteTimeSpan);
+            (_shutdownTimeout, options.ShutdownTimeout) = (options.ShutdownTimeout, Timeout.InfiniteTimeSpan);
             _stopsOnException =
                 options.BackgroundServiceExceptionBehavior is BackgroundServiceExceptionBehavior.StopHost;
         });
@@ -198,7 +198,7 @@ internal sealed class HostProcess
     /// Does what a host's <c>RunAsync</c> does: starts, waits for a shutdown request, stops and disposes. A process
     /// that is paused or dead takes none of these steps.
     /// </summary>
-    private async Task LiveAsync()
+    private async Task RunLifecycleAsync()
     {
         IHost host;
         try
@@ -215,13 +215,13 @@ internal sealed class HostProcess
         IHostApplicationLifetime lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         CancellationTokenRegistration following = lifetime.ApplicationStopping.Register(() => OnStopping(host));
         Task stopping = SignalStopAsync(lifetime);
-        ExceptionDispatchInfo? startFailure = await TryAsync(token => StartHostAsync(host, token), _startLimit).ConfigureAwait(false);
+        ExceptionDispatchInfo? startFailure = await TryAsync(token => StartHostAsync(host, token), _startupTimeout).ConfigureAwait(false);
         ExceptionDispatchInfo? failure = null;
         if (startFailure is null)
         {
             _started.SetResult();
             await stopping.ConfigureAwait(false);
-            failure = await TryAsync(host.StopAsync, _stopLimit).ConfigureAwait(false);
+            failure = await TryAsync(host.StopAsync, _shutdownTimeout).ConfigureAwait(false);
             RecordFailure("stop", failure);
         }
         else if (startFailure.SourceException is OperationCanceledException && _stopRequested.Task.IsCompleted)
@@ -261,7 +261,7 @@ internal sealed class HostProcess
     private void Exit(ExceptionDispatchInfo? failure)
     {
         _loggers.Mute();
-        _sleep.Exit();
+        _suspension.Exit();
         _network.End(PeerSignal.Reset);
         _disk.End();
         if (failure is not null && _stopsItself && !HasDied)
@@ -285,7 +285,7 @@ internal sealed class HostProcess
     private async Task SignalStopAsync(IHostApplicationLifetime lifetime)
     {
         await _stopRequested.Task.ConfigureAwait(false);
-        await _sleep.Awake.ConfigureAwait(false);
+        await _suspension.Awake.ConfigureAwait(false);
         lifetime.StopApplication();
     }
 
@@ -293,7 +293,7 @@ internal sealed class HostProcess
     /// <returns>The step's exception; null if it has succeeded.</returns>
     private async Task<ExceptionDispatchInfo?> TryAsync(Func<CancellationToken, Task> step, TimeSpan limit)
     {
-        await _sleep.Awake.ConfigureAwait(false);
+        await _suspension.Awake.ConfigureAwait(false);
         try
         {
             using CancellationTokenSource over = new(limit, _clock);

@@ -44,7 +44,7 @@ internal sealed class ConnectionEnd
 
         if (signal != PeerSignal.None)
         {
-            Tell(signal);
+            Notify(signal);
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class ConnectionEnd
         else if (_isClosed)
         {
             frames.Return();
-            Tell(PeerSignal.Reset);
+            Notify(PeerSignal.Reset);
         }
         else
         {
@@ -82,7 +82,7 @@ internal sealed class ConnectionEnd
         }
     }
 
-    private void Tell(PeerSignal signal)
+    private void Notify(PeerSignal signal)
     {
         if (!_otherKnowsOfClose)
         {

@@ -24,7 +24,7 @@ internal sealed class Endpoint(NodeAddress address, string? zone, Uplink uplink)
         set
         {
             field = value;
-            Hurry();
+            ShortenDelays();
         }
     }
 
@@ -35,7 +35,7 @@ internal sealed class Endpoint(NodeAddress address, string? zone, Uplink uplink)
         set
         {
             field = value;
-            Hurry();
+            ShortenDelays();
         }
     }
 
@@ -69,7 +69,7 @@ internal sealed class Endpoint(NodeAddress address, string? zone, Uplink uplink)
     /// Shortens the delay of waiting frames when the process recovers. Otherwise, the process would appear responsive
     /// to itself but receive nothing, as in a partition.
     /// </summary>
-    private void Hurry()
+    private void ShortenDelays()
     {
         _delayed.RemoveAll(static wire => wire.IsEmpty);
         _delayed.ForEach(wire => wire.LimitDelay(Lag + Starvation));

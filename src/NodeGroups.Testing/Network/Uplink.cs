@@ -9,7 +9,7 @@ internal sealed class Uplink(TestNetwork network)
     /// <summary>The bytes that a connection sends before the next one may.</summary>
     private const int BurstBytes = 8 * 1024;
 
-    private readonly Queue<Passage> _waiting = new();
+    private readonly Queue<UplinkQueue> _waiting = new();
     private ITimer? _timer;
     private int _burst;
     private TimeSpan _burstEnd;
@@ -34,7 +34,7 @@ internal sealed class Uplink(TestNetwork network)
     public long BytesSent { get; set; }
 
     /// <summary>Adds a connection to the round-robin until it has no unsent bytes.</summary>
-    public void Add(Passage passage)
+    public void Add(UplinkQueue passage)
     {
         if (_waiting.Contains(passage))
         {
@@ -72,7 +72,7 @@ internal sealed class Uplink(TestNetwork network)
         {
             // The connection stays in the queue meanwhile, since it may send more.
             _waiting.Peek().OnUploaded(_burst);
-            Passage passage = _waiting.Dequeue();
+            UplinkQueue passage = _waiting.Dequeue();
             if (passage.UnsentBytes > 0)
             {
                 _waiting.Enqueue(passage);

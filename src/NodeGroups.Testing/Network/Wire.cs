@@ -19,7 +19,7 @@ internal sealed class Wire
     /// <summary>
     /// The bytes that may wait for a link between zones, whose router has one buffer for all connections.
     /// </summary>
-    private const int UncrossedLimit = 64 * 1024;
+    private const int ZoneLinkUnsentLimit = 64 * 1024;
 
     /// <summary>
     /// The longest time that a resumed process takes to read the frames that arrived during its pause.
@@ -28,8 +28,8 @@ internal sealed class Wire
 
     private readonly TestNetwork _network;
     private readonly ConnectionEnd _sender;
-    private readonly Passage _upload;
-    private readonly Passage? _crossing;
+    private readonly UplinkQueue _upload;
+    private readonly UplinkQueue? _crossing;
     private readonly TestZoneLink? _zoneLink;
     private readonly Queue<Segment> _segments = new();
     private ITimer? _timer;
@@ -41,7 +41,7 @@ internal sealed class Wire
     /// <summary>
     /// Whether a partition blocked the first segment, which must then be retransmitted. A pause loses no packet.
     /// </summary>
-    private bool _wasCut;
+    private bool _wasPartitioned;
 
     /// <param name="sender">The end that sends.</param>
     /// <param name="target">The endpoint that receives.</param>
@@ -50,13 +50,13 @@ internal sealed class Wire
         Endpoint source = sender.Owner.Endpoint;
         (_network, _sender) = (sender.Owner.Network, sender);
         _zoneLink = _network.FindLink(source.Zone, target.Zone);
-        _crossing = _zoneLink is null ? null : new Passage(_zoneLink.From(source.Zone!), Add, sender.OnArrived);
-        _upload = new Passage(source.Uplink, _crossing is null ? Add : _crossing.Send, sender.OnArrived);
+        _crossing = _zoneLink is null ? null : new UplinkQueue(_zoneLink.From(source.Zone!), Add, sender.OnArrived);
+        _upload = new UplinkQueue(source.Uplink, _crossing is null ? Add : _crossing.Send, sender.OnArrived);
     }
 
     public bool IsEmpty => _segments.Count == 0 && _upload.IsEmpty && _crossing?.IsEmpty != false;
 
-    public bool HasRoom => _bytes < WindowBytes && _upload.UnsentBytes < UnsentLimit && (_crossing?.UnsentBytes ?? 0) < UncrossedLimit;
+    public bool HasCapacity => _bytes < WindowBytes && _upload.UnsentBytes < UnsentLimit && (_crossing?.UnsentBytes ?? 0) < ZoneLinkUnsentLimit;
 
     private bool IsOpen => _sender.Owner.Endpoint.Reaches(_sender.Other.Owner.Endpoint);
 
@@ -97,7 +97,7 @@ internal sealed class Wire
 
         if (IsOpen)
         {
-            Wait(_wasCut ? DrawLatency() : TimeSpan.Min(DrawLatency(), s_readingTime));
+            Wait(_wasPartitioned ? DrawLatency() : TimeSpan.Min(DrawLatency(), s_readingTime));
         }
 
         return IsOpen;
@@ -144,7 +144,7 @@ internal sealed class Wire
     {
         if (!IsOpen && _segments.Count > 0)
         {
-            _wasCut = _sender.Owner.Endpoint.Cuts.ContainsKey(_sender.Other.Owner.Endpoint);
+            _wasPartitioned = _sender.Owner.Endpoint.Cuts.ContainsKey(_sender.Other.Owner.Endpoint);
             _network.Block(this);
             return;
         }

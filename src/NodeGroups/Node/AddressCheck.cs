@@ -28,7 +28,7 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
 
     /// <summary>The members that have reached such a machine-dependent address. That proves nothing for the other
     /// members.</summary>
-    private readonly HashSet<NodeId> _near = [];
+    private readonly HashSet<NodeId> _reachedLocally = [];
 
     public AddressCheck(NodeContext context)
         : this(context, member => DialBackAsync(context, member))
@@ -37,7 +37,7 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
 
     /// <summary>Returns the pauses before the attempts to reach an address.</summary>
     public static TimeSpan[] PausesFor(NodeAddress address) =>
-        HostResolver.Read(address.Host) is null ? s_pausesForNames : s_pauses;
+        HostResolver.ParseAddress(address.Host) is null ? s_pausesForNames : s_pauses;
 
     /// <summary>Waits until there is another member, and then asks members to dial back until a dial
     /// succeeds.</summary>
@@ -69,7 +69,7 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
                 }
                 else
                 {
-                    _near.Add(member.Id);
+                    _reachedLocally.Add(member.Id);
                 }
             }
         }
@@ -88,7 +88,7 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
     private Member? Choose()
     {
         List<Member> others = new GroupPartners(context, context.Groups.GetOrAdd(GroupName.All))
-            .Choose(prefersConnected: false).FindAll(member => !_near.Contains(member.Id));
+            .Choose(prefersConnected: false).FindAll(member => !_reachedLocally.Contains(member.Id));
         return others.Find(member => member.Address.Host != context.Address.Host) ?? others.FirstOrDefault();
     }
 

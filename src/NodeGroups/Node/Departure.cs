@@ -12,7 +12,7 @@ namespace NodeGroups;
 internal sealed class Departure(NodeContext context)
 {
     /// <summary>How long to wait for a node to acknowledge the shutdown.</summary>
-    private static readonly TimeSpan s_confirmationLimit = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_ackTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Returns whether the cluster is small enough for a drain, which calls every member.</summary>
     public static bool CanDrain(NodeContext context) => !GroupSize.LimitsDials(context.Node.All.View.Members.Count);
@@ -69,7 +69,7 @@ internal sealed class Departure(NodeContext context)
     {
         try
         {
-            OutgoingCall call = new(peer, default, method, default, s_confirmationLimit);
+            OutgoingCall call = new(peer, default, method, default, s_ackTimeout);
             return (await context.Caller.CallAsync(call, CancellationToken.None).ConfigureAwait(false)).Result;
         }
         catch (ObjectDisposedException)

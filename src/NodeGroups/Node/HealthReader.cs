@@ -21,7 +21,7 @@ internal static class HealthReader
             return Unready("The node is shutting down.");
         }
 
-        if (!node.Runtime.Check.IsAnswering())
+        if (!node.Runtime.LivenessCheck.IsResponsive())
         {
             return Unready("The node's processing loop has not responded for ten seconds.", isLive: false);
         }

@@ -22,7 +22,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
 
     public int FailedCount => context.History.Losses.Count;
 
-    public long WorkingKeys => context.OwnedWork.CountWorking();
+    public long WorkingKeys => context.OwnedWork.CountRunningKeys();
 
     public NodeCounters Counters => _runtime.Machine.Counters;
 
@@ -46,7 +46,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
         ("handlers", context.Dispatcher.Waiting),
         ("frames", _runtime.Sender.Backlogs.Total),
         ("subscriptions", context.Subscriptions.Unread),
-        ("channels", channels.CountUnconfirmed()),
+        ("channels", channels.CountUnacked()),
     ];
 
     public IEnumerable<(string Reason, long Count)> Drops()
@@ -71,7 +71,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
     }
 
     public IEnumerable<(string Reason, long Count)> ChannelDrops() =>
-        [("unconfirmed", channels.Drops.Unconfirmed), ("closed", channels.Drops.Closed)];
+        [("unconfirmed", channels.Drops.Unacked), ("closed", channels.Drops.Closed)];
 
     public IEnumerable<(string Group, long Count, long Bytes)> CountValues() =>
         from copy in values.Groups.Select(static one => one.Copy)

@@ -11,7 +11,7 @@ namespace NodeGroups;
 
 /// <summary>A node that runs in this process. Call <see cref="StartAsync"/> to start a node, and see
 /// <see cref="INode"/> for how to use it.</summary>
-public sealed class Node : INode, INodeParts
+public sealed class Node : INode, INodeInternals
 {
     private readonly NodeLoggerFactory _loggers;
     private readonly ReceivePump _pump;
@@ -93,7 +93,7 @@ public sealed class Node : INode, INodeParts
 
     internal NodeContext Context { get; }
 
-    NodeContext INodeParts.Context => Context;
+    NodeContext INodeInternals.Context => Context;
 
     internal NodeRuntime Runtime => Context.Runtime;
 
@@ -111,7 +111,7 @@ public sealed class Node : INode, INodeParts
     internal Task Receiving { get; private set; } = Task.CompletedTask;
 
     /// <summary>Gets or sets the last search for seed nodes before the node leaves; null for none.</summary>
-    internal SeedContact? SeedContact { get; set; }
+    internal ShutdownSeedSearch? SeedContact { get; set; }
 
     /// <summary>Gets the node's file in its seeds folder; null if it has no such folder.</summary>
     internal SeedFolderEntry? SeedFolderEntry { get; init; }
@@ -249,7 +249,7 @@ public sealed class Node : INode, INodeParts
 
     /// <summary>Creates the file that shows that the node is ready, if the options name one.</summary>
     /// <exception cref="NodeOptionsException">The file cannot be written.</exception>
-    internal void ShowReady()
+    internal void CreateReadyFile()
     {
         lock (_ending)
         {
@@ -303,15 +303,15 @@ public sealed class Node : INode, INodeParts
         GroupStates groups = new(options.GroupDefaults);
         GroupState all = groups.GetOrAdd(GroupName.All);
         SubscriptionTable subscriptions = new(
-            options.Gossip, time, new UnreadableLog(logger, time, all), new SlowReaderDiagnostics(logger, time), loop.Platform.PoolWatch, loop.Heap);
+            options.Gossip, time, new UnreadableMessageLog(logger, time, all), new SlowReaderDiagnostics(logger, time), loop.Platform.PoolWatch, loop.Heap);
         HandlerDispatcher dispatcher = new(
             loop,
             settings.Id,
             options,
-            loop.Heap.WaitingCalls,
+            loop.Heap.HandlerQueue,
             options.LoggerFactory.CreateLogger(LogCategories.Calls),
             caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));
-        CallArrivals arrivals = new(loop, settings.Id);
+        RecentCallers arrivals = new(loop, settings.Id);
         PendingCalls calls = new(time.Platform, time.Loops, loop.Flush);
         MemberHistory history = new(time, 5 * settings.Membership.ProbeInterval);
         NoticeLog notices = new(logger, dials, time, () => all.View.Members.Count, history);

@@ -35,7 +35,7 @@ internal static class NodeJoin
             // Post this here, because the search may not get a thread before this node would start a cluster alone.
             node.Runtime.Post(new ReportSeedLookUp(IsComplete: false, Listed: []));
             node.Context.Loops.StartOnce(
-                SeedFinder.Work, () => seeds.RunAsync(() => node.Runtime.Joined.Task.IsCompleted, node.Runtime.Stopped));
+                SeedFinder.LoopName, () => seeds.RunAsync(() => node.Runtime.Joined.Task.IsCompleted, node.Runtime.Stopped));
         }
 
         MemberWait members = new(node.Context, options.MinimumMembers);
@@ -144,7 +144,7 @@ internal static class NodeJoin
             ? JoinFailedException.TooFewMembers(
                 members.Found,
                 options.MinimumMembers,
-                [.. problems.Where(static seed => seed.Problem is not (null or IInspectableTransport.IsThisNode))
+                [.. problems.Where(static seed => seed.Problem is not (null or IInspectableTransport.OwnAddressProblem))
                     .Select(static seed => new SeedFailure(seed.Address, seed.Problem!))],
                 elapsed)
             : JoinFailedException.NotJoined(

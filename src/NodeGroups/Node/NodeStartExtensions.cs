@@ -19,7 +19,7 @@ public static class NodeStartExtensions
     public static Task WhenStartedAsync(this INode node, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(node);
-        return (node as INodeParts)?.WhenStartedAsync(cancellationToken) ?? Task.CompletedTask;
+        return (node as INodeInternals)?.WhenStartedAsync(cancellationToken) ?? Task.CompletedTask;
     }
 
     /// <summary>Starts the node if it is not running yet. Call this method to use the node before the host starts, for
@@ -43,7 +43,7 @@ public static class NodeStartExtensions
     public static Task EnsureStartedAsync(this INode node, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(node);
-        return (node as INodeParts)?.EnsureStartedAsync(cancellationToken) ?? Task.CompletedTask;
+        return (node as INodeInternals)?.EnsureStartedAsync(cancellationToken) ?? Task.CompletedTask;
     }
 
     /// <summary>Registers a callback that can publish your queued data before the application ends. The callback runs
@@ -60,6 +60,6 @@ public static class NodeStartExtensions
     {
         ArgumentNullException.ThrowIfNull(node);
         ArgumentNullException.ThrowIfNull(handOver);
-        (node as INodeParts)?.HandOverAtStop(handOver);
+        (node as INodeInternals)?.HandOverAtStop(handOver);
     }
 }

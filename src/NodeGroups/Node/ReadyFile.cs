@@ -18,14 +18,14 @@ internal sealed class ReadyFile
     {
         _path = path;
         _isReady = isReady;
-        Demand(path, static path => File.WriteAllBytes(path, []));
+        RunOrThrow(path, static path => File.WriteAllBytes(path, []));
         _timer = time.CreateTimer(
             static file => ((ReadyFile)file!).Update(), this, dueTime: s_interval, period: s_interval);
     }
 
     /// <summary>Deletes a file that a crashed process has left behind.</summary>
     /// <exception cref="NodeOptionsException">The file cannot be deleted.</exception>
-    public static void Clear(string path) => Demand(path, File.Delete);
+    public static void Clear(string path) => RunOrThrow(path, File.Delete);
 
     /// <summary>Deletes the file.</summary>
     public void Close()
@@ -38,7 +38,7 @@ internal sealed class ReadyFile
         }
     }
 
-    private static void Demand(string path, Action<string> action)
+    private static void RunOrThrow(string path, Action<string> action)
     {
         try
         {

@@ -11,7 +11,7 @@ internal static class StatusReader
 {
     public static NodeStatus Read(Node node, int callbacks)
     {
-        (int processId, long used, long total) = node.Runtime.Platform.ReadFigures();
+        (int processId, long used, long total) = node.Runtime.Platform.ReadStatistics();
         IReadOnlyList<GroupName> groups = node.Groups.Names;
         return new NodeStatus
         {

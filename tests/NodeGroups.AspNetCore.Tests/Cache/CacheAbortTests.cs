@@ -21,7 +21,7 @@ internal sealed class CacheAbortTests
         await cluster.DelayAsync(Seconds(0.1));
         Assert.That(writing.IsCompleted, Is.False);
 
-        ((Node)((INodeParts)writer.Node).Context.Node).Abort();
+        ((Node)((INodeInternals)writer.Node).Context.Node).Abort();
         Task reading = Cache(writer).GetStringAsync(Key);
         await cluster.DelayAsync(Seconds(1));
 

@@ -34,7 +34,7 @@ internal sealed class CacheCallerTests
 
         await writer.Get<IDistributedCache>().SetStringAsync("key", "session");
 
-        Assert.That(reader.Get<CacheStarter>().Figures.Entries, Is.EqualTo(1));
+        Assert.That(reader.Get<CacheStarter>().Statistics.Entries, Is.EqualTo(1));
     });
 
     [Test]

@@ -13,7 +13,7 @@ internal sealed class CacheCleanerTests
     [Test]
     public async Task Clear_should_remove_and_count_the_live_entries_with_a_prefix_but_no_tag()
     {
-        const int Pages = 2 * CacheLimits.Slice;
+        const int Pages = 2 * CacheLimits.EntriesPerSlice;
         await using CacheInstances instances = new();
         IDistributedCache other = await instances.StartAsync<IDistributedCache>("other");
         IDistributedCache cache = await instances.StartAsync<IDistributedCache>();
@@ -85,7 +85,7 @@ internal sealed class CacheCleanerTests
     {
         (TestHost a, TestHost frozen) = (await StartAsync(cluster), await StartAsync(cluster));
         await Cache(a).SetStringAsync(Key, "old");
-        NodeContext old = ((INodeParts)(await cluster.StartAsync("old")).Node).Context;
+        NodeContext old = ((INodeInternals)(await cluster.StartAsync("old")).Node).Context;
         LibraryHandlers.Add(old.Dispatcher.Handlers, PullMethod.For("default"), static _ => new Page([], 0, IsComplete: true));
         cluster.Pause(frozen, Seconds(5));
 

@@ -50,9 +50,9 @@ internal sealed class CacheDeploymentTests
             HealthReport report = await health.CheckHealthAsync();
             Assert.That(report.Status, Is.EqualTo(HealthStatus.Healthy));
             Assert.That(report.Entries["nodegroups-cache"].Description, Does.Contain("incomplete"));
-            CacheInquiry inquiry = new((await (await starting).Get<CacheStarter>().Replica).Node, "default");
+            CacheSurveyor inquiry = new((await (await starting).Get<CacheStarter>().Replica).Node, "default");
             Assert.That((await inquiry.SurveyAsync(CancellationToken.None)).Instances.Count(static one => one.Size?.IsCopyIncomplete == true), Is.EqualTo(1));
-            await cluster.DelayAsync(CacheLimits.Warning);
+            await cluster.DelayAsync(CacheLimits.WarningDuration);
             Assert.That(
                 cluster.Transcript,
                 Has.One.Contains("web1 warning: This instance's copy of the distributed cache is incomplete"));
@@ -107,7 +107,7 @@ internal sealed class CacheDeploymentTests
             await (await old.Node.All.GetValuesAsync(s_limits)).SetAsync("eu", 50);
             await cluster.DelayAsync(Seconds(10));
             TaskCompletionSource copied = new();
-            NodeContext context = ((INodeParts)old.Node).Context;
+            NodeContext context = ((INodeInternals)old.Node).Context;
             context.Cache = new LongCopy(context.Cache!, copied.Task);
 
             // Each hand-over to the frozen worker fails, and says so.
@@ -157,13 +157,13 @@ internal sealed class CacheDeploymentTests
             await cluster.StartAsync("small", static host => host.Services.AddNodeGroupsDistributedCache(static cache => cache.BytesLimit = 2 << 20));
             TestHost large = await StartAsync(cluster);
             await FillAsync(large, megabytes: 6);
-            long bytes = large.Get<CacheStarter>().Figures.Bytes;
+            long bytes = large.Get<CacheStarter>().Statistics.Bytes;
 
             await cluster.RestartAsync(cluster.Hosts[0]);
             large.UploadLimit = 20_000_000;
             TestHost successor = await StartAsync(cluster);
 
-            Assert.That(new[] { large.Get<CacheStarter>().Figures.Bytes, successor.Get<CacheStarter>().Figures.Bytes }, Is.All.EqualTo(bytes));
+            Assert.That(new[] { large.Get<CacheStarter>().Statistics.Bytes, successor.Get<CacheStarter>().Statistics.Bytes }, Is.All.EqualTo(bytes));
         });
 
     /// <summary>0.1.1752 answers each pull at every tick.</summary>
@@ -173,7 +173,7 @@ internal sealed class CacheDeploymentTests
         (TestHost a, _, _) = await StartThreeAsync(cluster);
         await Cache(a).SetStringAsync(Key, "session");
         await cluster.DelayAsync(Seconds(5));
-        NodeCounters counters = ((INodeParts)a.Node).Context.Runtime.Machine.Counters;
+        NodeCounters counters = ((INodeInternals)a.Node).Context.Runtime.Machine.Counters;
         long before = counters.CallsStarted;
 
         await cluster.DelayAsync(Seconds(30));

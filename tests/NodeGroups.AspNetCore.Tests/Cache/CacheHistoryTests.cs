@@ -189,7 +189,7 @@ internal sealed class CacheHistoryTests
         double copies = await CountCopiesAsync();
         await cluster.RestartAsync(cluster.Hosts[0]);
 
-        Assert.That(cluster.Hosts[0].Get<CacheStarter>().Figures.Entries, Is.EqualTo(Entries));
+        Assert.That(cluster.Hosts[0].Get<CacheStarter>().Statistics.Entries, Is.EqualTo(Entries));
         Assert.That(copies, Is.InRange(5, 5.5));
         Assert.That(await CountCopiesAsync() - copies, Is.InRange(1, 1.3));
 
@@ -206,7 +206,7 @@ internal sealed class CacheHistoryTests
         (TestHost a, TestHost b, _) = await StartThreeAsync(cluster);
         await Cache(a).SetStringAsync(Key, "ticket");
         a.UploadLimit = 1_000_000;
-        using (cluster.Always(() => b.Get<CacheStarter>().Figures.IsServing))
+        using (cluster.Always(() => b.Get<CacheStarter>().Statistics.IsServing))
         {
             _ = Cache(a).SetAsync("large", new byte[4 << 20]);
             await Cache(a).RemoveAsync(Key);
@@ -222,7 +222,7 @@ internal sealed class CacheHistoryTests
     {
         (TestHost a, TestHost b, _) = await StartThreeAsync(cluster);
         await Cache(a).SetStringAsync(Key, "ticket");
-        cluster.Always(() => b.Get<CacheStarter>().Figures.IsServing);
+        cluster.Always(() => b.Get<CacheStarter>().Statistics.IsServing);
         _ = Cache(a).SetAsync("large", new byte[4 << 20]);
         await cluster.DelayAsync(Seconds(0.005));
 
@@ -270,8 +270,8 @@ internal sealed class CacheHistoryTests
             await cluster.RestartAsync(b);
         }
 
-        Assert.That(b.Get<CacheStarter>().Figures.Entries, Is.EqualTo(1000));
+        Assert.That(b.Get<CacheStarter>().Statistics.Entries, Is.EqualTo(1000));
         await cluster.DelayAsync(TimeSpan.FromMinutes(61));
-        Assert.That(a.Get<CacheStarter>().Figures, Is.EqualTo(new CacheFigures(0, 0, 0, 0, IsServing: true)));
+        Assert.That(a.Get<CacheStarter>().Statistics, Is.EqualTo(new CacheStatistics(0, 0, 0, 0, IsServing: true)));
     });
 }

@@ -17,7 +17,7 @@ internal sealed class CacheStartTests
 
         CacheStarter second = await instances.StartAsync<CacheStarter>();
 
-        Assert.That(second.Figures.Entries, Is.EqualTo(1));
+        Assert.That(second.Statistics.Entries, Is.EqualTo(1));
     }
 
     [Test]

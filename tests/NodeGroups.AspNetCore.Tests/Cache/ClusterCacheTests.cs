@@ -117,7 +117,7 @@ internal sealed class ClusterCacheTests
         Assert.That(await second.GetOrCreateAsync("tea", static _ => ValueTask.FromResult("loaded"), readOnly), Is.EqualTo("stored"));
         Assert.That(await second.GetOrCreateAsync("milk", static _ => ValueTask.FromResult("loaded"), readOnly, ["dairy"]), Is.EqualTo("loaded"));
         await first.GetRequiredService<IDistributedCache>().SetAsync("large", new byte[(1 << 20) - (isFusionCache ? 700 : 500)]);
-        Assert.That(first.GetRequiredService<CacheStarter>().Figures.Entries, Is.EqualTo(2), "the last one, and the tag");
+        Assert.That(first.GetRequiredService<CacheStarter>().Statistics.Entries, Is.EqualTo(2), "the last one, and the tag");
     }
 
     [Test]
@@ -164,7 +164,7 @@ internal sealed class ClusterCacheTests
             {
                 if (format.TryRead((byte[])[.. whole[..place], (byte)value, .. whole[(place + 1)..]], out Page? page))
                 {
-                    pull.Peer.TryTake(pull, page!, TimeSpan.Zero);
+                    pull.Peer.TryApplyPage(pull, page!, TimeSpan.Zero);
                 }
             }
         }

@@ -28,7 +28,7 @@ internal sealed class EarlySessionCommitTests
         {
             context.Session.Set("cart", new byte[sessionBytes]);
             await context.Response.StartAsync();
-            int entries = context.RequestServices.GetRequiredService<CacheStarter>().Figures.Entries;
+            int entries = context.RequestServices.GetRequiredService<CacheStarter>().Statistics.Entries;
             await context.Response.WriteAsync($"Stored: {entries}");
         });
         await application.StartAsync();

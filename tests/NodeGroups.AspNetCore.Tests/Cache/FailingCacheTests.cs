@@ -20,7 +20,7 @@ internal sealed class FailingCacheTests
             List<bool> wasServing = [];
             RpcMethod<Pull, Page> method = PullMethod.For("default");
             TestHost peer = await cluster.StartAsync("peer");
-            NodeContext context = ((INodeParts)peer.Node).Context;
+            NodeContext context = ((INodeInternals)peer.Node).Context;
 
             LibraryHandlers.Add(context.Dispatcher.Handlers, method, AnswerAsync, context.MembersAndTools);
             await cluster.UntilAsync(() => wasServing.Count >= 3, Seconds(2));
@@ -31,7 +31,7 @@ internal sealed class FailingCacheTests
             async ValueTask<Page> AnswerAsync(Pull pull, CallContext call, CancellationToken cancellationToken)
             {
                 await cluster.DelayAsync(Seconds(0.01));
-                wasServing.Add(host.Get<CacheStarter>().Figures.IsServing);
+                wasServing.Add(host.Get<CacheStarter>().Statistics.IsServing);
 
                 // A cursor out of range makes the first page unreadable, which the cache logs.
                 return new Page([], wasServing.Count == 1 ? long.MaxValue : 0, IsComplete: true);
@@ -48,7 +48,7 @@ internal sealed class FailingCacheTests
         await cluster.DelayAsync(Seconds(31));
 
         Assert.That(cluster.Transcript, Has.One.Contains("running a timer"));
-        Assert.That(host.Get<CacheStarter>().Figures.Entries, Is.Zero);
+        Assert.That(host.Get<CacheStarter>().Statistics.Entries, Is.Zero);
     });
 
     private static Task<TestHost> StartWithFailingLoggerAsync(TestCluster cluster) => cluster.StartAsync("web", static host => host.Services

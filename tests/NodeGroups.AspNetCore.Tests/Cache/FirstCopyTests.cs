@@ -105,7 +105,7 @@ internal sealed class FirstCopyTests
         (ManualInstance source, ManualInstance joining) = (new(1, _clock), new(2, _clock));
 
         joining.Lose(source, hasCache ? CallResult.Stopping : CallResult.UnknownMethod);
-        _clock.Advance(CacheLimits.Tick);
+        _clock.Advance(CacheLimits.TickInterval);
 
         Assert.That(joining.Roster.TryEndRecovery(joining.Now), Is.True);
         Assert.That(joining.Roster.IsCopyIncomplete(joining.Now), Is.EqualTo(hasCache));
@@ -116,12 +116,12 @@ internal sealed class FirstCopyTests
     {
         ValueFormat<Pull> format = PullMethod.For("default").RequestFormat;
         Pull released = new(0, 7, IsInStep: false, IsLeaving: false, []);
-        CopyPlace place = new(9, 8, Seconds(-7), 6, 5);
+        CopyCursor place = new(9, 8, Seconds(-7), 6, 5);
 
-        byte[] present = format.Write(released with { Place = place });
+        byte[] present = format.Write(released with { CopyCursor = place });
 
         Assert.That(present[..format.Write(released).Length], Is.EqualTo(format.Write(released)));
-        Assert.That(format.TryRead(present, out Pull? pull) ? pull!.Place : null, Is.EqualTo(place));
-        Assert.That(format.TryRead(format.Write(released), out pull) && pull!.Place is null, Is.True);
+        Assert.That(format.TryRead(present, out Pull? pull) ? pull!.CopyCursor : null, Is.EqualTo(place));
+        Assert.That(format.TryRead(format.Write(released), out pull) && pull!.CopyCursor is null, Is.True);
     }
 }

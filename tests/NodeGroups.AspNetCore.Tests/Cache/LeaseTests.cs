@@ -46,7 +46,7 @@ internal sealed class LeaseTests
         first.CatchUp(second);
         Assert.That(first.Serves, Is.False);
 
-        _clock.Advance(CacheLimits.Gathering);
+        _clock.Advance(CacheLimits.StartupSearchTimeout);
         first.CatchUp(second);
         Assert.That(first.Serves, Is.True);
     }
@@ -59,7 +59,7 @@ internal sealed class LeaseTests
         first.Roster.OnFailure(first.PeerOf(second), CallResult.UnknownMethod, isPortClosed: false, first.Now);
         Assert.That(first.Serves, Is.False);
 
-        _clock.Advance(CacheLimits.Tick);
+        _clock.Advance(CacheLimits.TickInterval);
         Assert.That(first.Serves, Is.True);
     }
 
@@ -95,7 +95,7 @@ internal sealed class LeaseTests
         _a.Roster.OnFailure(_a.PeerOf(_c), CallResult.Unreachable, isPortClosed: true, _a.Now);
 
         Assert.That(_a.Serves, Is.False);
-        _clock.Advance(CacheLimits.Search);
+        _clock.Advance(CacheLimits.SuccessorSearchTimeout);
         Assert.That(_a.Serves, Is.True);
     }
 
@@ -118,10 +118,10 @@ internal sealed class LeaseTests
     public void Peer_that_is_given_up_should_make_the_instance_ask_the_others_again_for_its_last_writes()
     {
         Pause(_a, seconds: 1.5);
-        _clock.Advance(CacheLimits.Silence - Seconds(0.1));
+        _clock.Advance(CacheLimits.SilenceTimeout - Seconds(0.1));
         _a.CatchUp(_b);
         _a.Roster.OnTick(_a.Now);
-        Assert.That(_a.PeerOf(_c).Held.Standing, Is.EqualTo(PeerStanding.Awaited));
+        Assert.That(_a.PeerOf(_c).Held.Standing, Is.EqualTo(PeerRelevance.Awaited));
 
         _clock.Advance(Seconds(0.1));
         _a.Pull(_b, meanwhile: () => _a.Roster.OnTick(_a.Now));
@@ -153,9 +153,9 @@ internal sealed class LeaseTests
         Assert.That(_a.Serves, Is.EqualTo(asks && !isStarved));
 
         _a.PeerOf(_c).Await(_a.Now);
-        _clock.Advance(CacheLimits.Silence);
+        _clock.Advance(CacheLimits.SilenceTimeout);
         _a.Roster.OnTick(_a.Now);
-        Assert.That(_a.PeerOf(_c).Held.Standing == PeerStanding.Abandoned, Is.EqualTo(asks && !isStarved));
+        Assert.That(_a.PeerOf(_c).Held.Standing == PeerRelevance.Abandoned, Is.EqualTo(asks && !isStarved));
     }
 
     [Test]
@@ -180,7 +180,7 @@ internal sealed class LeaseTests
     public void Slow_instance_should_ask_the_others_after_one_has_left_whose_writes_did_not_wait([Values] bool doesOtherWithhold)
     {
         _b.FindsSlow = _a;
-        _clock.Advance(CacheLimits.Lease);
+        _clock.Advance(CacheLimits.LeaseDuration);
         _a.CatchUp(_b, _c);
         _c.FindsSlow = doesOtherWithhold ? _a : null;
         _a.CatchUp(_c);
@@ -222,7 +222,7 @@ internal sealed class LeaseTests
         _clock.Advance(Seconds(1));
         peer.Pull(_a);
 
-        Assert.That(pull.FindsRunningBehindCut(new PullOutcome(Page: null, CallResult.TimedOut)), Is.EqualTo(isReported));
+        Assert.That(pull.ShowsPartitionFromRunningPeer(new PullOutcome(Page: null, CallResult.TimedOut)), Is.EqualTo(isReported));
     }
 
     [Test]
@@ -243,7 +243,7 @@ internal sealed class LeaseTests
         ManualInstance joining = new(4, _clock);
         joining.PeerOf(_a);
 
-        _clock.Advance(CacheLimits.SilenceAtStart - Seconds(0.1));
+        _clock.Advance(CacheLimits.StartupSilenceTimeout - Seconds(0.1));
         joining.Roster.OnTick(joining.Now);
         Assert.That(joining.Serves, Is.False);
 
@@ -273,7 +273,7 @@ internal sealed class LeaseTests
     public void Call_without_a_lease_should_need_an_answer_to_a_later_pull()
     {
         _b.FindsSlow = _a;
-        _clock.Advance(CacheLimits.Lease);
+        _clock.Advance(CacheLimits.LeaseDuration);
         _a.CatchUp(_b, _c);
         long ticket = _a.Roster.LastPull;
         Assert.That(_a.Roster.MayServe(ticket, _a.Now), Is.False);
@@ -305,7 +305,7 @@ internal sealed class LeaseTests
     {
         _a.FindsSlow = _c;
         _a.PeerOf(new ManualInstance(4, _clock));
-        _clock.Advance(CacheLimits.Lease);
+        _clock.Advance(CacheLimits.LeaseDuration);
         _c.CatchUp(_a);
         if (isStarved)
         {
@@ -318,7 +318,7 @@ internal sealed class LeaseTests
 
         _a.Roster.OnFailure(_a.PeerOf(_b), CallResult.Unreachable, isPortClosed: true, _a.Now);
         Assert.That(_a.IsConfirmed, Is.False);
-        _clock.Advance(CacheLimits.Lease);
+        _clock.Advance(CacheLimits.LeaseDuration);
         Assert.That(_a.IsConfirmed, Is.True);
     }
 
@@ -326,7 +326,7 @@ internal sealed class LeaseTests
     public void Write_should_wait_for_a_peer_that_serves_without_having_pulled([Values] bool doesItWait)
     {
         ManualInstance other = new(4, _clock);
-        _clock.Advance(CacheLimits.Lease);
+        _clock.Advance(CacheLimits.LeaseDuration);
         Assert.That(doesItWait || other.Serves, Is.True);
 
         _b.Pull(other);
@@ -361,7 +361,7 @@ internal sealed class LeaseTests
         _c.Pull(_a);
         Assert.That((_c.Read("replaced"), _c.Holds(Key)), Is.EqualTo(("later", false)));
 
-        _clock.Advance(CacheLimits.Lease);
+        _clock.Advance(CacheLimits.LeaseDuration);
         _c.Pull(_a);
         Assert.That(_c.Holds(Key), Is.True);
     }
@@ -403,11 +403,11 @@ internal sealed class LeaseTests
     {
         EntryPart first = new(Key, new EntryVersion(1, 1, new EntryExpiry(long.MaxValue, 0, 0)), _b.Copy.Self, 1, default, 5, 0, new byte[2]);
         CachePeer peer = _a.PeerOf(_b);
-        peer.TryTake(_a.StartPull(_b), new Page([first], 0, IsComplete: false), _a.Now);
+        peer.TryApplyPage(_a.StartPull(_b), new Page([first], 0, IsComplete: false), _a.Now);
 
         Page next = new([first with { Offset = 2 + gap, Length = length }], 0, IsComplete: false);
 
-        Assert.That(peer.TryTake(_a.StartPull(_b), next, _a.Now), Is.False);
+        Assert.That(peer.TryApplyPage(_a.StartPull(_b), next, _a.Now), Is.False);
     }
 
     [Test]

@@ -17,14 +17,14 @@ internal sealed class ManualInstance : ICacheHost
 
     private readonly FakeTimeProvider _clock;
     private readonly Peer _self;
-    private readonly Promptness _promptness;
+    private readonly ProcessLagMonitor _promptness;
 
     public ManualInstance(ulong number, FakeTimeProvider clock, long limit = Limit)
     {
         _clock = clock;
         _self = new Peer(new NodeId(number, number << 32), NodeAddress.Loopback((int)number));
         Copy = new CacheCopy(_self.Id, limit, () => ((ICacheHost)this).Date);
-        _promptness = new PlatformWithClock(clock) { Pool = static _ => { } }.Promptness;
+        _promptness = new PlatformWithClock(clock) { Pool = static _ => { } }.LagMonitor;
         Roster = new PeerRoster(Copy, CacheLimits.PageBytes, this);
     }
 
@@ -47,7 +47,7 @@ internal sealed class ManualInstance : ICacheHost
     public bool Serves => Roster.TryEndRecovery(Now) && Roster.MayServe(PeerRoster.NoTicket, Now);
 
     /// <summary>Gets whether all its writes may return.</summary>
-    public bool IsConfirmed => Roster.FindConfirmed(Now) >= Copy.Written;
+    public bool IsConfirmed => Roster.FindAcked(Now) >= Copy.Written;
 
     public TimeSpan Now => _clock.GetUtcNow() - _clock.Start;
 
@@ -55,7 +55,7 @@ internal sealed class ManualInstance : ICacheHost
 
     GroupView ICacheHost.View => throw new NotSupportedException("Only the machine reads the view.");
 
-    OwnPace ICacheHost.Pace => _promptness.Pace;
+    ProcessLag ICacheHost.Lag => _promptness.Lag;
 
     public CachePeer PeerOf(ManualInstance other) => Roster.Meet(other._self, Now);
 
@@ -83,7 +83,7 @@ internal sealed class ManualInstance : ICacheHost
     /// <summary>Starves its pool from now on, so that it takes no silence as evidence.</summary>
     public void Starve() => _promptness.Check(TimeSpan.FromSeconds(10));
 
-    public void Sweep() => Copy.Sweep(Now, Roster.Marks.FindSettled(Roster.Peers, Now));
+    public void Sweep() => Copy.Sweep(Now, Roster.Tombstones.FindSettled(Roster.Peers, Now));
 
     /// <summary>Pulls from each source until it has had a complete answer, and has confirmed that.</summary>
     public void CatchUp(params ManualInstance[] sources)
@@ -118,7 +118,7 @@ internal sealed class ManualInstance : ICacheHost
     {
         CachePeer peer = PeerOf(other);
         peer.Held.Abandon();
-        _clock.Advance(CacheLimits.Lease);
+        _clock.Advance(CacheLimits.LeaseDuration);
         Roster.OnFailure(peer, result, isPortClosed, Now);
         Assert.That(Roster.Peers, Does.Not.Contain(peer));
     }
@@ -143,7 +143,7 @@ internal sealed class ManualInstance : ICacheHost
     {
         CachePeer peer = PeerOf(asker);
         peer.Follower.OnPull(pull, Now);
-        Page page = peer.Follower.Answer(IsOld ? pull with { Place = null } : pull, Now);
+        Page page = peer.Follower.Answer(IsOld ? pull with { CopyCursor = null } : pull, Now);
         if (page.IsComplete && asker == FindsSlow)
         {
             peer.Granted.Withhold();
@@ -155,11 +155,11 @@ internal sealed class ManualInstance : ICacheHost
 
         page = page with
         {
-            IsLease = page.IsComplete && asker != FindsSlow,
+            GrantsLease = page.IsComplete && asker != FindsSlow,
             IsBehind = peer.Held.IsExpected,
             HasStarted = !IsStarting,
             Peers = NamesPeers ? Roster.ListPulling(Now) : [],
         };
-        return IsOld ? page : Roster.AddMemory(page, pull, Now);
+        return IsOld ? page : Roster.AddLimitAndAbsence(page, pull, Now);
     }
 }

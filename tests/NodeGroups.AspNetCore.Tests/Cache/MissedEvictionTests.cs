@@ -268,13 +268,13 @@ internal sealed class MissedEvictionTests
         HashSet<NodeId> present = [large.Copy.Self, small.Copy.Self];
 
         _clock.Advance(Seconds(3590));
-        tested.Copy.Writers.Tidy(present, tested.Now);
+        tested.Copy.Writers.Prune(present, tested.Now);
         tested.PeerOf(small).Log.FallOutOfStep();
         tested.CatchUp(small);
         Assert.That(tested.Holds(Key), Is.True);
 
         _clock.Advance(Seconds(20));
-        tested.Copy.Writers.Tidy(present, tested.Now);
+        tested.Copy.Writers.Prune(present, tested.Now);
         Assert.That(tested.Copy.Writers.Contains(departed.Copy.Self), Is.False);
         tested.PeerOf(small).Log.FallOutOfStep();
         tested.CatchUp(small);
@@ -312,7 +312,7 @@ internal sealed class MissedEvictionTests
         joining.PeerOf(large);
         joining.Pull(small);
         Assert.That(joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now), Is.True);
-        Assert.That(joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now + CacheLimits.Lease), Is.False);
+        Assert.That(joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now + CacheLimits.LeaseDuration), Is.False);
 
         joining.Pull(large);
         Assert.That(joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now), Is.True);

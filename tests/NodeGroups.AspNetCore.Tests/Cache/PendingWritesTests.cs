@@ -51,7 +51,7 @@ internal sealed class PendingWritesTests
 
         Task Add(int number)
         {
-            WriteCaller caller = new();
+            WriteWaiter caller = new();
             writes.Add(number, caller, Seconds(number));
             return caller.Task;
         }

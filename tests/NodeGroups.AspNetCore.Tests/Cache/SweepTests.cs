@@ -69,7 +69,7 @@ internal sealed class SweepTests
         if (!isOld)
         {
             Exchange(source, new ManualInstance(2, _clock));
-            _clock.Advance(CacheLimits.Lease);
+            _clock.Advance(CacheLimits.LeaseDuration);
         }
 
         Assert.That(FindLifetimeOfMark(Succeed(source)), Is.EqualTo(3600).Within(10));
@@ -177,7 +177,7 @@ internal sealed class SweepTests
     public void Sweep_should_take_a_slice_at_a_time()
     {
         ManualInstance instance = new(1, _clock, 8 * Limit);
-        for (int i = 0; i < 2.5 * CacheLimits.Slice; i++)
+        for (int i = 0; i < 2.5 * CacheLimits.EntriesPerSlice; i++)
         {
             instance.Set($"{i}", "value", s_minute);
         }
@@ -185,7 +185,7 @@ internal sealed class SweepTests
         _clock.Advance(Seconds(60));
         int[] left = [Sweep(), Sweep(), Sweep()];
 
-        Assert.That(left, Is.EqualTo([CacheLimits.Slice * 3 / 2, CacheLimits.Slice / 2, 0]));
+        Assert.That(left, Is.EqualTo([CacheLimits.EntriesPerSlice * 3 / 2, CacheLimits.EntriesPerSlice / 2, 0]));
 
         int Sweep()
         {
@@ -213,7 +213,7 @@ internal sealed class SweepTests
     {
         TimeSpan start = instance.Now;
         instance.Remove(Key);
-        while (instance.Holds(Key) && instance.Now - start < 2 * CacheLimits.Memory)
+        while (instance.Holds(Key) && instance.Now - start < 2 * CacheLimits.TombstoneRetention)
         {
             _clock.Advance(Seconds(10));
             pull?.Invoke();

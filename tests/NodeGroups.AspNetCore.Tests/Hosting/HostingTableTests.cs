@@ -65,7 +65,7 @@ internal sealed class HostingTableTests(string name, bool isNodeFirst)
         }
 
         await _waits.UntilAsync(() => hasArrived() != _integration.EndsWithItsNode && NodeOf(Running).All.View.Members.Count == 1);
-        Assert.That(((Runtime.INodeParts)NodeOf(Running)).Context.History.Losses, Is.Empty);
+        Assert.That(((Runtime.INodeInternals)NodeOf(Running)).Context.History.Losses, Is.Empty);
     }
 
     [Test]

@@ -152,15 +152,15 @@ internal sealed class RateLimitTests
             (Member first, Member second, Member owner) = (members[0], members[1], members[2]);
 
             await TakeAsync(isFromOwner ? owner : first, second, permits: 1, isForwarded: true);
-            PermitAnswer atOwner = await TakeAsync(first, owner, permits: 0, isForwarded: false);
+            PermitReply atOwner = await TakeAsync(first, owner, permits: 0, isForwarded: false);
 
             Assert.That(atOwner.Count.Used, Is.EqualTo(isFromOwner ? 0 : 1));
 
             ulong Weigh(Member member) => OwnerHash.Weigh(key.High, member.Address);
 
-            async Task<PermitAnswer> TakeAsync(Member from, Member to, int permits, bool isForwarded)
+            async Task<PermitReply> TakeAsync(Member from, Member to, int permits, bool isForwarded)
             {
-                NodeContext caller = ((INodeParts)hosts.Single(host => host.Node.Id == from.Id).Node).Context;
+                NodeContext caller = ((INodeInternals)hosts.Single(host => host.Node.Id == from.Id).Node).Context;
                 PermitRequest request = new(new PermitCount(key, Used: 0, key.Window), permits, Limit, isForwarded);
                 return await caller.CallAsync(to.ToPeer(), PermitMethods.Take, request, new CallOptions(), default);
             }

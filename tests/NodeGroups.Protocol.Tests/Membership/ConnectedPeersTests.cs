@@ -28,7 +28,7 @@ internal sealed class ConnectedPeersTests
     [Test]
     public void Helpers_should_be_neighbours_while_few_are_connected()
     {
-        Connect(1, ConnectedPeers.Enough - 1);
+        Connect(1, ConnectedPeers.EnoughConnections - 1);
         Assert.That(DrawMany(), Is.EquivalentTo(_table.NeighboursOf(_self)));
     }
 
@@ -87,7 +87,7 @@ internal sealed class ConnectedPeersTests
     [Test]
     public void Unknown_nodes_alone_should_not_look_like_an_empty_cluster()
     {
-        for (int i = 0; i < ConnectedPeers.Enough; i++)
+        for (int i = 0; i < ConnectedPeers.EnoughConnections; i++)
         {
             _peers.OnSignal(NodeId.Create(_random), PeerSignal.Connected);
         }

@@ -56,7 +56,7 @@ internal sealed class MemberTableTests
         table.Set(LoneMachine.Record(1), At(0));
         table.Set(LoneMachine.Record(2, MemberStatus.Dead), At(0));
         table.Set(LoneMachine.Record(3, MemberStatus.Dead), At(50));
-        table.Forget(At(100), TimeSpan.FromSeconds(60));
+        table.PruneTombstones(At(100), TimeSpan.FromSeconds(60));
         Assert.That(table.Count, Is.EqualTo(2));
         Assert.That(table.Find(LoneMachine.Id(1)), Is.Not.Null);
         Assert.That(table.Find(LoneMachine.Id(3)), Is.Not.Null);

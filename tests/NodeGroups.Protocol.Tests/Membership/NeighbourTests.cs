@@ -16,7 +16,7 @@ internal sealed class NeighbourTests
             GossipMembers table = new(view, self, former: null);
             NodeId[] neighbours = Neighbours.Find(self, members);
             IEnumerable<NodeId> ends = Enumerable.Range(0, Neighbours.Count)
-                .Select(copy => table[table.Reach(Neighbours.WayOf(self.Low, copy, count))].Id);
+                .Select(copy => table[table.FindOnRing(Neighbours.OffsetOf(self.Low, copy, count))].Id);
 
             Assert.That(ends.Distinct(), Is.EquivalentTo(neighbours));
             Assert.That(neighbours.All(other => Neighbours.Find(other, members).Contains(self)));

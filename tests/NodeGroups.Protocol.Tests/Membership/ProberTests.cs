@@ -16,9 +16,9 @@ internal sealed class ProberTests : IProbeContext
 
     MonotonicTime IProbeContext.Now => Now;
 
-    OwnPace IProbeContext.Pace => Pace;
+    ProcessLag IProbeContext.Lag => Pace;
 
-    private OwnPace Pace { get; set; }
+    private ProcessLag Pace { get; set; }
 
     private MonotonicTime Now { get; set; }
 
@@ -53,7 +53,7 @@ internal sealed class ProberTests : IProbeContext
     public void Late_node_should_report_silence_to_another_node_and_to_gossip_only_after_its_allowance()
     {
         Prober prober = Create(3);
-        Pace = new OwnPace(Delay: TimeSpan.FromSeconds(0.25), Spell: TimeSpan.FromSeconds(10));
+        Pace = new ProcessLag(Delay: TimeSpan.FromSeconds(0.25), Duration: TimeSpan.FromSeconds(10));
         prober.Receive(LoneMachine.Record(2).ToPeer(), new PingRequest(7, LoneMachine.Id(3), []), this);
         prober.QueryLink(LoneMachine.Record(2), this);
 
@@ -131,8 +131,8 @@ internal sealed class ProberTests : IProbeContext
     public void Prober_in_bad_health_should_probe_rarely_until_an_answer_comes_in_time()
     {
         Prober prober = Create(6);
-        prober.OnRefuted();
-        prober.OnRefuted();
+        prober.OnSelfSuspected();
+        prober.OnSelfSuspected();
         Tick(prober);
         AdvanceBy(prober, 0.9);
         prober.Receive(_sent[0].To, new Ack(((Ping)_sent[0].Message).Sequence, []), this);
@@ -154,7 +154,7 @@ internal sealed class ProberTests : IProbeContext
         Prober prober = Create(12);
         for (int i = 0; i < troubles; i++)
         {
-            prober.OnRefuted();
+            prober.OnSelfSuspected();
         }
 
         for (int i = 2; i <= 12; i++)
@@ -273,7 +273,7 @@ internal sealed class ProberTests : IProbeContext
     void IProbeContext.Suspect(NodeId target, int confirmations, int refusals, bool hard, TimeSpan overtime) =>
         _suspicions.Add((target, confirmations, refusals, hard));
 
-    TimeSpan IProbeContext.FindCommonPatience() => TimeSpan.Zero;
+    TimeSpan IProbeContext.FindExtendedSuspicionTimeout() => TimeSpan.Zero;
 
     void IProbeContext.OnDeathConfirmed(NodeId target) => Assert.Fail("No death was reported.");
 

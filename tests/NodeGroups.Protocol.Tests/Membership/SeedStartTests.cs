@@ -145,7 +145,7 @@ internal sealed class SeedStartTests
             JoinTimeout = TimeSpan.FromSeconds(joinTimeout),
         });
         seeds.Start(MonotonicTime.Zero);
-        Assert.That(seeds.LoneStart, Is.EqualTo(MonotonicTime.FromOrigin(TimeSpan.FromSeconds(expected))));
+        Assert.That(seeds.StartAloneAt, Is.EqualTo(MonotonicTime.FromOrigin(TimeSpan.FromSeconds(expected))));
     }
 
     [TestCase(ExpectedResult = 24)]
@@ -213,7 +213,7 @@ internal sealed class SeedStartTests
     public double Late_node_should_wait_longer_for_a_seed_node_whose_port_is_not_closed(PeerSignal signal)
     {
         LoneMachine node = new(Other, Own);
-        node.Machine.Pace = new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.FromSeconds(3));
+        node.Machine.Lag = new ProcessLag(Delay: TimeSpan.FromSeconds(1), Duration: TimeSpan.FromSeconds(3));
         node.Execute(new ReportPeerSignal(new Peer(NodeId.None, Other), signal));
         return FindStart(node);
     }

@@ -9,7 +9,7 @@ internal sealed class SlowMembersTests
 {
     private const int StepMilliseconds = 10;
 
-    private static readonly OwnPace s_slow = new(TimeSpan.FromMilliseconds(50), Spell: TimeSpan.FromSeconds(3));
+    private static readonly ProcessLag s_slow = new(TimeSpan.FromMilliseconds(50), Duration: TimeSpan.FromSeconds(3));
 
     private readonly LoneMachine _node = new();
     private readonly Dictionary<ulong, int> _milliseconds = new() { [2] = 0, [3] = 0, [4] = 0 };
@@ -88,7 +88,7 @@ internal sealed class SlowMembersTests
     public void Late_node_should_blame_no_member_for_late_answers()
     {
         Run(seconds: 10);
-        _node.Machine.Pace = new OwnPace(TimeSpan.FromMilliseconds(100), Spell: TimeSpan.Zero);
+        _node.Machine.Lag = new ProcessLag(TimeSpan.FromMilliseconds(100), Duration: TimeSpan.Zero);
         _milliseconds[4] = 100;
 
         Run(seconds: 30);
@@ -99,7 +99,7 @@ internal sealed class SlowMembersTests
     [Test]
     public void Member_that_reports_itself_should_be_slow_unless_this_node_is_too([Values] bool isNodeSlow)
     {
-        _node.Machine.Pace = isNodeSlow ? s_slow : default;
+        _node.Machine.Lag = isNodeSlow ? s_slow : default;
 
         _node.Receive(LoneMachine.Record(3).ToPeer(), SlownessReport.Message);
         _node.Receive(LoneMachine.Record(77).ToPeer(), SlownessReport.Message);
@@ -110,7 +110,7 @@ internal sealed class SlowMembersTests
     [Test]
     public void Node_should_report_itself_with_its_answers_while_it_is_slow([Values] bool isSlow)
     {
-        _node.Machine.Pace = isSlow ? s_slow : default;
+        _node.Machine.Lag = isSlow ? s_slow : default;
 
         _node.Receive(LoneMachine.Record(3).ToPeer(), new Ping(1, []));
 

@@ -44,5 +44,5 @@ public sealed class DeadlineHeapTests
         }
     }
 
-    private sealed class Item : Deadlined;
+    private sealed class Item : DeadlineItem;
 }

@@ -29,9 +29,9 @@ internal sealed class MemberPrecedenceTests
     [Test]
     public void IsBelievable_should_refuse_absurd_incarnations()
     {
-        Assert.That(MemberPrecedence.IsBelievable(uint.MaxValue, 0, isNew: true), Is.False);
-        Assert.That(MemberPrecedence.IsBelievable(MemberPrecedence.JumpLimit + 1, 0, isNew: false), Is.False);
-        Assert.That(MemberPrecedence.IsBelievable(5, 4, isNew: false), Is.True);
+        Assert.That(MemberPrecedence.IsPlausible(uint.MaxValue, 0, isNew: true), Is.False);
+        Assert.That(MemberPrecedence.IsPlausible(MemberPrecedence.JumpLimit + 1, 0, isNew: false), Is.False);
+        Assert.That(MemberPrecedence.IsPlausible(5, 4, isNew: false), Is.True);
     }
 
     private static Member Record(MemberStatus status, uint incarnation) =>

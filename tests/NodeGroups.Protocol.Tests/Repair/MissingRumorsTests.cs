@@ -95,7 +95,7 @@ public sealed class MissingRumorsTests
         Assert.That(missing.Complete(Origin, 1, Two, GossipProbe.At(0.02)), Is.False, "it came by itself");
         Assert.That(missing.Complete(Origin, 1, One, GossipProbe.At(0.03)), "the answer");
         Assert.That(missing.Complete(Origin, 1, One, GossipProbe.At(0.03)), Is.False, "a third copy");
-        Assert.That(missing.Waits.Arrival.TotalSeconds, Is.EqualTo(0.04).Within(1e-9));
+        Assert.That(missing.Waits.ArrivalDelay.TotalSeconds, Is.EqualTo(0.04).Within(1e-9));
         for (ulong s = 2; s < 40; s++)
         {
             MonotonicTime now = GossipProbe.At(s);
@@ -104,7 +104,7 @@ public sealed class MissingRumorsTests
             Assert.That(missing.Complete(Origin, s, One, GossipProbe.At(s + 0.5)));
         }
 
-        Assert.That(missing.Waits.Arrival.TotalSeconds, Is.EqualTo(0.00125).Within(1e-9));
+        Assert.That(missing.Waits.ArrivalDelay.TotalSeconds, Is.EqualTo(0.00125).Within(1e-9));
     }
 
     [Test]
@@ -137,13 +137,13 @@ public sealed class MissingRumorsTests
             missing.Complete(Origin, s, Two, GossipProbe.At(0.3));
         }
 
-        Assert.That(missing.Waits.Arrival.TotalSeconds, Is.EqualTo(0.6).Within(1e-9), "twice the lag");
+        Assert.That(missing.Waits.ArrivalDelay.TotalSeconds, Is.EqualTo(0.6).Within(1e-9), "twice the lag");
         missing.Add(Origin, 21, One, GossipProbe.At(1));
         missing.TryTake(GossipProbe.At(1.7), out _, out _, out _);
         missing.Complete(Origin, 21, One, GossipProbe.At(1.71));
-        Assert.That(missing.Waits.Arrival.TotalSeconds, Is.LessThan(0.6), "one was needed");
+        Assert.That(missing.Waits.ArrivalDelay.TotalSeconds, Is.LessThan(0.6), "one was needed");
         missing.Add(Origin, 22, One, GossipProbe.At(11));
-        Assert.That(missing.Waits.Arrival.TotalSeconds, Is.LessThan(0.06), "forgotten");
+        Assert.That(missing.Waits.ArrivalDelay.TotalSeconds, Is.LessThan(0.06), "forgotten");
     }
 
     [Test]
@@ -182,7 +182,7 @@ public sealed class MissingRumorsTests
         Assert.That(missing.TryTake(GossipProbe.At(0.03), out _, out _, out NodeId second));
         missing.Complete(Origin, 1, first, GossipProbe.At(0.031));
         Assert.That(missing.Complete(Origin, 1, second, GossipProbe.At(0.04)), "the answer");
-        Assert.That(missing.Waits.Arrival.TotalSeconds, Is.EqualTo(0.00125).Within(1e-9));
+        Assert.That(missing.Waits.ArrivalDelay.TotalSeconds, Is.EqualTo(0.00125).Within(1e-9));
     }
 
     [Test]

@@ -55,7 +55,7 @@ internal sealed class BroadcastBudgetTests
     }
 
     private static void Confirm(BroadcastBudget budget, double milliseconds, double roundTrip) =>
-        budget.OnConfirmedByHalf(
+        budget.OnAckedByHalf(
             Copies, TimeSpan.FromMilliseconds(milliseconds), TimeSpan.FromMilliseconds(roundTrip), MonotonicTime.Zero);
 
     private static bool AllowsStream(BroadcastBudget budget, int perSecond) => Enumerable.Range(0, perSecond)

@@ -62,7 +62,7 @@ internal sealed class CheckingNode
     }
 
     /// <summary>Receives a message of membership that answers no ping.</summary>
-    public void ReceiveUpdate(int from) => Links.OnReceived(GossipProbe.IdOf(from), isAnswer: false, Now);
+    public void ReceiveUpdate(int from) => Links.OnReceived(GossipProbe.IdOf(from), isReply: false, Now);
 
     /// <summary>Forgets what was sent so far, and lets time pass.</summary>
     public void Run(double seconds)
@@ -99,7 +99,7 @@ internal sealed class CheckingNode
         Links.EndCheck();
         foreach (int peer in ReceiversOf<Ping>().Skip(earlierPings).Except(Unreachable))
         {
-            Links.OnReceived(GossipProbe.IdOf(peer), isAnswer: true, Now);
+            Links.OnReceived(GossipProbe.IdOf(peer), isReply: true, Now);
         }
     }
 }

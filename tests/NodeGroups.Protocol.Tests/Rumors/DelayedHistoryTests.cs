@@ -61,7 +61,7 @@ internal sealed class DelayedHistoryTests
         Join(probe, seconds: 1, 0, Holder);
         if (isMerge)
         {
-            probe.Receive(Holder, new Floors("g", true, []) { Members = 2 }, seconds: 1);
+            probe.Receive(Holder, new Watermarks("g", true, []) { Members = 2 }, seconds: 1);
         }
 
         Join(probe, seconds: 7, 0, Holder, Origin);

@@ -136,7 +136,7 @@ public sealed class GossipEngineTests
     {
         GossipProbe probe = new(0);
         probe.SetView(Push3, Nodes(10));
-        probe.Receive(1, new Floors("g", IsComplete: true, []));
+        probe.Receive(1, new Watermarks("g", IsComplete: true, []));
         probe.Publish();
         probe.Engine.Advance(default);
         int sent = probe.Sent.Count;

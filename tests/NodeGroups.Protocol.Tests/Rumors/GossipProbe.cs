@@ -82,7 +82,7 @@ internal sealed class GossipProbe : IEffects, IMembership
 
     public List<TransferProgress> Transfers { get; } = [];
 
-    OwnPace IMembership.Pace => IsLate ? new OwnPace(Delay: TimeSpan.FromSeconds(1), Spell: TimeSpan.Zero) : default;
+    ProcessLag IMembership.Lag => IsLate ? new ProcessLag(Delay: TimeSpan.FromSeconds(1), Duration: TimeSpan.Zero) : default;
 
     public static NodeId IdOf(int index) => new(DeterministicRandom.Mix((ulong)index + 1), (ulong)index + 1);
 
@@ -195,7 +195,7 @@ internal sealed class GossipProbe : IEffects, IMembership
 
     bool IMembership.IsSlow(NodeId member) => Slow.Contains(member);
 
-    TimeSpan IMembership.FindDistance(NodeId member) => Distance;
+    TimeSpan IMembership.FindShortestRoundTrip(NodeId member) => Distance;
 
     bool IMembership.IsSilenceExplained(NodeId member, TimeSpan silence) => silence < ExplainedSilence;
 }

@@ -43,7 +43,7 @@ internal sealed class GossipSwarm
             Introduce(node);
 
             // The first members know that nothing was published before, so they send only what a test causes.
-            node.Receive(node == Nodes[0] ? 1 : 0, new Floors("g", IsComplete: true, []));
+            node.Receive(node == Nodes[0] ? 1 : 0, new Watermarks("g", IsComplete: true, []));
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class MemberWindowTests
         {
             window.OnRequested(step, smallest: 0, now);
             now += delay;
-            window.OnConfirmed(step, delay, now);
+            window.OnAcked(step, delay, now);
         }
 
         window.OnRequested(megabytes * 1_000_000L, smallest: 0, now);

@@ -52,6 +52,6 @@ internal sealed class UsualRouteProbeTests
         probe.OnPublished(RumorBytes, 2 * RumorBytes, UsualRate, GossipProbe.At(6));
         probe.OnPublished(RumorBytes, 3 * RumorBytes, UsualRate, GossipProbe.At(6 + (pause / 1000.0)));
 
-        return probe.IsProbe(3 * RumorBytes) && probe.ShowsRoom(TimeSpan.FromMilliseconds(delay));
+        return probe.IsProbe(3 * RumorBytes) && probe.ShowsSpareCapacity(TimeSpan.FromMilliseconds(delay));
     }
 }

@@ -103,7 +103,7 @@ internal sealed class WitnessTests
         node.Unreachable.Clear();
         node.Run(5);
 
-        Assert.That(node.ReceiversOf<FloorsRequest>(), Is.EqualTo([1]));
+        Assert.That(node.ReceiversOf<WatermarksRequest>(), Is.EqualTo([1]));
     }
 
     [Test]
@@ -159,7 +159,7 @@ internal sealed class WitnessTests
 
             node.Run(10);
             Assert.That(node.ReceiversOf<GossipDigest>(), Is.EqualTo([reachable]));
-            Assert.That(node.ReceiversOf<FloorsRequest>(), Is.EqualTo([reachable]));
+            Assert.That(node.ReceiversOf<WatermarksRequest>(), Is.EqualTo([reachable]));
         }
 
         Assert.That(node.Warnings, Is.Empty);
@@ -178,7 +178,7 @@ internal sealed class WitnessTests
     {
         CheckingNode node = CreatePublisher(members: 2);
         node.Run(90);
-        Assert.That(node.ReceiversOf<FloorsRequest>(), Has.Length.EqualTo(6));
+        Assert.That(node.ReceiversOf<WatermarksRequest>(), Has.Length.EqualTo(6));
         return node;
     }
 
@@ -192,10 +192,10 @@ internal sealed class WitnessTests
         while (node.Seconds < 60)
         {
             node.Run(2.5);
-            foreach (int witness in node.ReceiversOf<FloorsRequest>())
+            foreach (int witness in node.ReceiversOf<WatermarksRequest>())
             {
                 requests++;
-                node.Probe.Receive(witness, new Floors("g", IsComplete: true, []), node.Seconds);
+                node.Probe.Receive(witness, new Watermarks("g", IsComplete: true, []), node.Seconds);
             }
         }
 
@@ -205,7 +205,7 @@ internal sealed class WitnessTests
     private static void AssertComparedWith(CheckingNode node, params int[] members)
     {
         Assert.That(node.ReceiversOf<GossipDigest>(), Is.EquivalentTo(members));
-        Assert.That(node.ReceiversOf<FloorsRequest>(), Is.EquivalentTo(members));
+        Assert.That(node.ReceiversOf<WatermarksRequest>(), Is.EquivalentTo(members));
         Assert.That(node.ReceiversOf<Ping>(), Is.SupersetOf(members), "members that have left are pinged, too");
     }
 }

@@ -169,7 +169,7 @@ public sealed class GossipEffectTests
     {
         GossipProbe probe = new(0, settings);
         probe.SetView(Push, 0, 1);
-        probe.Receive(1, new Floors("g", IsComplete: true, []));
+        probe.Receive(1, new Watermarks("g", IsComplete: true, []));
         return probe;
     }
 

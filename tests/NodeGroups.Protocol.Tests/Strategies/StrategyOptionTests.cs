@@ -105,7 +105,7 @@ public sealed class StrategyOptionTests
         TimeSpan late = TimeSpan.FromSeconds(30);
         GossipProbe probe = new(0, new() { FirstRepairDelay = late, RepairInterval = late, MinimumPullDelay = late });
         probe.SetView(new GroupGossipOptions(strategy, Fanout.Constant(4)), [.. Enumerable.Range(0, 60)]);
-        probe.Receive(1, new Floors("g", IsComplete: true, []));
+        probe.Receive(1, new Watermarks("g", IsComplete: true, []));
         return probe;
     }
 }

@@ -75,7 +75,7 @@ public sealed class LargeMemoryTests
             probe.Receive(2, new GossipChunkPull("g", GossipProbe.IdOf(5), 1, Waits: true, [order[0], chunk]));
             foreach (GossipChunk served in probe.SentOf<GossipChunk>())
             {
-                Assert.That(Description.Fits(served.Index, served.Payload.Span), $"chunk {served.Index}");
+                Assert.That(Description.Matches(served.Index, served.Payload.Span), $"chunk {served.Index}");
             }
 
             probe.Sent.Clear();
@@ -103,5 +103,5 @@ public sealed class LargeMemoryTests
         GossipProbe.Rumor(origin, sequence) with { Kind = RumorKind.LargeMessage, Payload = Described };
 
     private static GossipChunk Chunk(int origin, int chunk) =>
-        new("g", GossipProbe.IdOf(origin), 1, chunk, Payload.AsMemory()[Description.PlaceOf(chunk)]);
+        new("g", GossipProbe.IdOf(origin), 1, chunk, Payload.AsMemory()[Description.RangeOf(chunk)]);
 }

@@ -258,7 +258,7 @@ public sealed class TransferEngineTests
         probe.Receive(1, new GossipChunkPull("g", probe.Id, 1, false, [3]), second);
         probe.Receive(2, new GossipChunkPull("g", probe.Id, 1, false, [3]), second);
 
-        return probe.Counters.Network.LateChunks.ShowFullLink(GossipProbe.At(second), probe.Settings.Membership);
+        return probe.Counters.Network.LateChunks.IsLinkSaturated(GossipProbe.At(second), probe.Settings.Membership);
     }
 
     [Test]
@@ -269,7 +269,7 @@ public sealed class TransferEngineTests
 
         Run(probe, 0, 3);
 
-        Assert.That(probe.Counters.Network.LateChunks.ShowFullLink(GossipProbe.At(3), probe.Settings.Membership), Is.True);
+        Assert.That(probe.Counters.Network.LateChunks.IsLinkSaturated(GossipProbe.At(3), probe.Settings.Membership), Is.True);
     }
 
     private static GossipProbe Create(GossipSettings? settings = null)
@@ -293,6 +293,6 @@ public sealed class TransferEngineTests
     private static GossipChunk Chunk(int index)
     {
         LargeDescription description = LargeDescription.Read(Description)!;
-        return new GossipChunk("g", GossipProbe.IdOf(1), 1, index, Payload[description.PlaceOf(index)]);
+        return new GossipChunk("g", GossipProbe.IdOf(1), 1, index, Payload[description.RangeOf(index)]);
     }
 }

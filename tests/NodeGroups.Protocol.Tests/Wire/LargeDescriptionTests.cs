@@ -18,8 +18,8 @@ public sealed class LargeDescriptionTests
         int covered = 0;
         for (int i = 0; i < chunks; i++)
         {
-            byte[] chunk = payload[description.PlaceOf(i)];
-            Assert.That(description.Fits(i, chunk), Is.True);
+            byte[] chunk = payload[description.RangeOf(i)];
+            Assert.That(description.Matches(i, chunk), Is.True);
             Assert.That(chunk, Has.Length.EqualTo(description.SizeOf(i)));
             covered += chunk.Length;
         }
@@ -32,15 +32,15 @@ public sealed class LargeDescriptionTests
     {
         byte[] payload = Random(100_000);
         LargeDescription description = LargeDescription.Read(LargeDescription.Write(payload, 65_536))!;
-        byte[] first = payload[description.PlaceOf(0)];
+        byte[] first = payload[description.RangeOf(0)];
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(description.Fits(1, first), Is.False, "another place");
-            Assert.That(description.Fits(0, first.AsSpan(0, first.Length - 1)), Is.False, "too short");
-            Assert.That(description.Fits(-1, first), Is.False);
-            Assert.That(description.Fits(description.ChunkCount, first), Is.False);
+            Assert.That(description.Matches(1, first), Is.False, "another place");
+            Assert.That(description.Matches(0, first.AsSpan(0, first.Length - 1)), Is.False, "too short");
+            Assert.That(description.Matches(-1, first), Is.False);
+            Assert.That(description.Matches(description.ChunkCount, first), Is.False);
             first[77] ^= 1;
-            Assert.That(description.Fits(0, first), Is.False, "one bit");
+            Assert.That(description.Matches(0, first), Is.False, "one bit");
         }
     }
 

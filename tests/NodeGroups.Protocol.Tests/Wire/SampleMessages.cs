@@ -45,8 +45,8 @@ internal static class SampleMessages
             new byte[] { 2, 0, 7, 8, 0, 0, 1, 0, 9 });
         yield return new ReceiptRequest("orders", 128, 1152, 64);
         yield return new Receipt("orders", 1152);
-        yield return new FloorsRequest("orders");
-        yield return new Floors("orders", true, [new DigestEntry(new NodeId(3, 4), 5, 9, [2])]);
+        yield return new WatermarksRequest("orders");
+        yield return new Watermarks("orders", true, [new DigestEntry(new NodeId(3, 4), 5, 9, [2])]);
         yield return new RumorTrace("orders", new NodeId(3, 4), 5, "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01");
         yield return new TableHash(0x0102030405060708, 1000);
         yield return new ClusterSample([member.Id, Other], [member.Address, bare.Address]);

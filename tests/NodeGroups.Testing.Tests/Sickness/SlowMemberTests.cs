@@ -85,7 +85,7 @@ internal sealed class SlowMemberTests
 
         await cluster.DelayAsync(Seconds(60));
 
-        Assert.That(((Runtime.INodeParts)hosts[3].Node).Context.Runtime.Machine.Counters.SuspicionsRaised, Is.Zero);
+        Assert.That(((Runtime.INodeInternals)hosts[3].Node).Context.Runtime.Machine.Counters.SuspicionsRaised, Is.Zero);
     });
 
     [Test]

@@ -116,7 +116,7 @@ internal sealed class HostStartTests
         using Process terminal = OwnedProcess.Launch(start);
         string shown = await terminal.StandardOutput.ReadToEndAsync(fixture.Token);
         await terminal.WaitForExitAsync(fixture.Token);
-        Assert.That(shown, Does.Contain($"error: {ChildSession.NotAStart}"));
+        Assert.That(shown, Does.Contain($"error: {ChildSession.NoParentError}"));
         Assert.That(terminal.ExitCode, Is.EqualTo(NodeExitCode.StartRefused));
     }
 

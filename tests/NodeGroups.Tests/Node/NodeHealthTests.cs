@@ -48,15 +48,15 @@ public sealed class NodeHealthTests
     {
         FakeTimeProvider time = new();
         List<TaskCompletionSource> markers = [];
-        LoopCheck check = new(markers.Add, time);
+        LoopLivenessCheck check = new(markers.Add, time);
 
-        Assert.That(check.IsAnswering(), Is.True);
+        Assert.That(check.IsResponsive(), Is.True);
         time.Advance(TimeSpan.FromSeconds(9));
-        Assert.That(check.IsAnswering(), Is.True);
+        Assert.That(check.IsResponsive(), Is.True);
         time.Advance(TimeSpan.FromSeconds(1));
-        Assert.That(check.IsAnswering(), Is.False);
+        Assert.That(check.IsResponsive(), Is.False);
         markers[0].SetResult();
-        Assert.That(check.IsAnswering(), Is.True);
+        Assert.That(check.IsResponsive(), Is.True);
         Assert.That(markers, Has.Count.EqualTo(2));
     }
 }

@@ -34,5 +34,5 @@ internal sealed class PlatformWithClock(TimeProvider clock, bool watchesWorkers 
 
     public override string DrawSecret(int digits) => _real.DrawSecret(digits);
 
-    public override ProcessFigures ReadFigures() => _real.ReadFigures();
+    public override ProcessStatistics ReadStatistics() => _real.ReadStatistics();
 }

@@ -35,6 +35,6 @@ internal static class TimerSteps
     {
         // A claim is first checked after this time.
         await time.WhenTimerAsync(TimeSpan.FromMilliseconds(100));
-        time.Advance(OwnerTimes.Settling);
+        time.Advance(OwnerTimes.SettlingDelay);
     }
 }

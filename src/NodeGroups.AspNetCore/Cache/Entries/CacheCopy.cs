@@ -93,7 +93,7 @@ internal sealed class CacheCopy
     {
         List<CacheEntry> found = [];
         int bytes = 0;
-        foreach (CacheEntry entry in Log.After(position).Take(CacheLimits.Slice).TakeWhile(_ => bytes < CacheLimits.PageBytes))
+        foreach (CacheEntry entry in Log.After(position).Take(CacheLimits.EntriesPerSlice).TakeWhile(_ => bytes < CacheLimits.PageBytes))
         {
             position = entry.Position;
             if (entry is { Value: not null, IsPinned: false } && entry.Key.StartsWith(prefix, StringComparison.Ordinal))

@@ -10,7 +10,7 @@ internal readonly record struct EvictionHorizon(TimeSpan ChangedAt, long Stamp)
 {
     /// <summary>Gets the latest time at which a lease holder can have renewed a value that the changes
     /// replaced.</summary>
-    public TimeSpan LastRenewal => ChangedAt + CacheLimits.Lease;
+    public TimeSpan LastRenewal => ChangedAt + CacheLimits.LeaseDuration;
 
     public bool Covers(CacheEntry entry) => entry.ChangedAt <= ChangedAt;
 

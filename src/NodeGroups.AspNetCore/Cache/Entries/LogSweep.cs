@@ -13,7 +13,7 @@ internal sealed class LogSweep(EntryLog log)
         // While memory is plentiful, tombstones also stay for instances that were never met.
         SettledChanges trusted = log.Bytes > log.BytesLimit / 2 ? settled : default;
         _needless.Clear();
-        foreach (CacheEntry entry in log.After(_position).Take(CacheLimits.Slice))
+        foreach (CacheEntry entry in log.After(_position).Take(CacheLimits.EntriesPerSlice))
         {
             _position = entry.Position;
             if (entry.Value is not null && HasExpired(entry, now, date))
@@ -22,7 +22,7 @@ internal sealed class LogSweep(EntryLog log)
             }
 
             log.FreeIfInvalid(entry, now, date);
-            if (entry.Value is null && (now - entry.ChangedAt >= CacheLimits.Memory || trusted.NeedsNoMark(entry)))
+            if (entry.Value is null && (now - entry.ChangedAt >= CacheLimits.TombstoneRetention || trusted.CanPrune(entry)))
             {
                 _needless.Add(entry);
             }

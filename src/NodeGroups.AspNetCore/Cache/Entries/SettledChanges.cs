@@ -4,7 +4,7 @@ namespace NodeGroups.Caching;
 /// The default has none.</summary>
 /// <param name="Changes">Those changes.</param>
 /// <param name="IsAnyAbsent">Whether an instance has vanished that may return without them.</param>
-internal readonly record struct SettledChanges(LogPrefix Changes, bool IsAnyAbsent)
+internal readonly record struct SettledChanges(EntryLogPrefix Changes, bool IsAnyAbsent)
 {
-    public bool NeedsNoMark(CacheEntry mark) => Changes.Contains(mark) && !(IsAnyAbsent && mark.MayHideValue);
+    public bool CanPrune(CacheEntry tombstone) => Changes.Contains(tombstone) && !(IsAnyAbsent && tombstone.MayHideValue);
 }

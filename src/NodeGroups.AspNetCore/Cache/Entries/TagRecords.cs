@@ -64,7 +64,7 @@ internal sealed class TagRecords(long logLimit)
     {
         long room = BytesLimit / 4;
         List<CacheEntry> oldest = [];
-        foreach (CacheEntry record in _byAge.After(TimeSpan.MinValue, 0).Take(CacheLimits.Slice).TakeWhile(_ => room > 0))
+        foreach (CacheEntry record in _byAge.After(TimeSpan.MinValue, 0).Take(CacheLimits.EntriesPerSlice).TakeWhile(_ => room > 0))
         {
             oldest.Add(record);
             room -= record.Bytes;

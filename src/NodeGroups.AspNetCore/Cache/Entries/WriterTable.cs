@@ -65,10 +65,10 @@ internal sealed class WriterTable
     }
 
     /// <summary>Forgets departed writers that have no entry here, and whose evictions no instance remembers.</summary>
-    public void Tidy(IReadOnlySet<NodeId> present, TimeSpan now)
+    public void Prune(IReadOnlySet<NodeId> present, TimeSpan now)
     {
         // The ages of a change differ a little between instances.
-        TimeSpan forgotten = now - CacheLimits.Memory - CacheLimits.Lease;
+        TimeSpan forgotten = now - CacheLimits.TombstoneRetention - CacheLimits.LeaseDuration;
         foreach ((NodeId id, Writer writer) in _writers)
         {
             if (writer.Entries == 0 && writer.ChangedAt <= forgotten && !present.Contains(id))
@@ -78,7 +78,7 @@ internal sealed class WriterTable
         }
     }
 
-    private static bool IsRemembered(EvictedChanges evicted, TimeSpan now) => now - evicted.Horizon.ChangedAt < CacheLimits.Memory;
+    private static bool IsRemembered(EvictedChanges evicted, TimeSpan now) => now - evicted.Horizon.ChangedAt < CacheLimits.TombstoneRetention;
 
     private Writer Get(NodeId id)
     {

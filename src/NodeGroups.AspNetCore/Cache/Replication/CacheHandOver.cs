@@ -7,9 +7,9 @@ namespace NodeGroups.Caching;
 /// <param name="copy">This instance's copy.</param>
 /// <param name="roster">The other instances.</param>
 /// <param name="since">When the hand-over started.</param>
-/// <param name="isHeir">Selects the possible successors; null for all that are not shutting down.</param>
+/// <param name="isSuccessor">Selects the possible successors; null for all that are not shutting down.</param>
 internal sealed class CacheHandOver(
-    CacheCopy copy, PeerRoster roster, TimeSpan since, Func<NodeId, bool>? isHeir = null)
+    CacheCopy copy, PeerRoster roster, TimeSpan since, Func<NodeId, bool>? isSuccessor = null)
 {
     private readonly long _end = copy.Log.End;
     private readonly long _written = copy.Written;
@@ -18,20 +18,20 @@ internal sealed class CacheHandOver(
     public bool IsOutdated => copy.Written > _written;
 
     /// <summary>Gets the entries that may be lost if the instance ends now.</summary>
-    public int Unconfirmed => IsTaken ? 0 : copy.Log.Values;
+    public int UnackedEntries => IsTaken ? 0 : copy.Log.Values;
 
-    public bool IsTaken => Heirs.Any(peer => peer.Follower.Has(_end, since) && peer.Follower.Confirmed >= copy.Written);
+    public bool IsTaken => Successors.Any(peer => peer.Follower.Has(_end, since) && peer.Follower.Acked >= copy.Written);
 
-    private IEnumerable<CachePeer> Heirs => roster.Peers.Where(peer => isHeir?.Invoke(peer.Node.Id) ?? !peer.Follower.IsLeaving);
+    private IEnumerable<CachePeer> Successors => roster.Peers.Where(peer => isSuccessor?.Invoke(peer.Node.Id) ?? !peer.Follower.IsLeaving);
 
     public bool IsOver(TimeSpan now) => IsTaken || !MayBeTaken(now) || copy.Log.Bytes == 0;
 
     public bool MayBeTaken(TimeSpan now)
     {
         // A selected instance may have only just started, so its first pull may still be in flight.
-        bool mayAppear = isHeir is not null && now - since < CacheLimits.HandOver;
+        bool mayAppear = isSuccessor is not null && now - since < CacheLimits.HandOverTimeout;
 
         // A new instance copies from one peer at a time, so it can make progress without pulling from this instance.
-        return mayAppear || Heirs.Any(peer => now - TimeSpan.Max(since, peer.HeardAt) < CacheLimits.HandOver);
+        return mayAppear || Successors.Any(peer => now - TimeSpan.Max(since, peer.LastContactAt) < CacheLimits.HandOverTimeout);
     }
 }

@@ -14,7 +14,7 @@ internal sealed partial class CacheMachine
     /// <returns>The pull to send; null if none is due. See <see cref="CachePeer.NextPull"/>.</returns>
     public OpenPull? TryStartPull(CachePeer peer, TimeSpan now)
     {
-        NoticePause(now);
+        DetectPause(now);
         if (peer.NextPull == PullStep.AtStart)
         {
             peer.OnPullsStarted(now);
@@ -23,7 +23,7 @@ internal sealed partial class CacheMachine
         bool isDue = peer.NextPull switch
         {
             PullStep.AtOnce => true,
-            PullStep.InTurn => TryTakeTurn(peer, now),
+            PullStep.AsCopySource => TryBecomeCopySource(peer, now),
             PullStep.OnDemand => !peer.Held.HasAnswerAfter(_lastTicket),
             _ => false,
         };
@@ -33,9 +33,9 @@ internal sealed partial class CacheMachine
     /// <summary>Handles the response to a pull, or its failure.</summary>
     public void OnPullEnded(OpenPull pull, PullOutcome outcome, TimeSpan now)
     {
-        NoticePause(now);
+        DetectPause(now);
         _roster.OnPullEnded(pull, outcome, now);
-        if (_copySource == pull.Peer && (pull.Peer.NextPull != PullStep.InTurn || _roster.HasLargerSource(pull.Peer, now)))
+        if (_copySource == pull.Peer && (pull.Peer.NextPull != PullStep.AsCopySource || _roster.HasLargerSource(pull.Peer, now)))
         {
             _copySource = null;
         }
@@ -54,7 +54,7 @@ internal sealed partial class CacheMachine
         }
     }
 
-    private bool TryTakeTurn(CachePeer peer, TimeSpan now)
+    private bool TryBecomeCopySource(CachePeer peer, TimeSpan now)
     {
         if (_copySource is null && !_roster.HasLargerSource(peer, now))
         {
@@ -74,7 +74,7 @@ internal sealed partial class CacheMachine
     /// caller would wait for the slower peer.</summary>
     private bool AdmitsSlownessTo(CachePeer target)
     {
-        if (_host.Pace is { IsSlow: true } or { IsLate: true } && !_host.IsSlow(target.Node.Id))
+        if (_host.Lag is { IsSlow: true } or { IsLate: true } && !_host.IsSlow(target.Node.Id))
         {
             return true;
         }

@@ -14,13 +14,13 @@ internal sealed partial class CacheMachine
     private readonly CacheCopy _copy;
     private readonly PeerRoster _roster;
     private readonly PendingWrites _writes = new();
-    private TimeSpan _tidiedAt;
+    private TimeSpan _writersPrunedAt;
 
     /// <summary>The time of the last tick, or of the end of a pause.</summary>
     private TimeSpan _awakeAt;
 
     /// <summary>When this instance last caught up, fell behind, or resumed after a pause.</summary>
-    private TimeSpan _turnedAt;
+    private TimeSpan _phaseChangedAt;
     private bool _hasCaughtUp;
     private CacheHandOver? _handOver;
 
@@ -41,7 +41,7 @@ internal sealed partial class CacheMachine
         _roster = new PeerRoster(_copy, pageBytes, host);
     }
 
-    /// <inheritdoc cref="Recovery.HasStarted"/>
+    /// <inheritdoc cref="CacheRecovery.HasStarted"/>
     public bool HasStarted => _roster.HasStarted;
 
     public bool HasWrittenSinceHandOver => _handOver is not { IsOutdated: false };
@@ -58,13 +58,13 @@ internal sealed partial class CacheMachine
     public bool HasRestored { get; private set; }
 
     /// <summary>Gets whether a peer considers this instance slow, and so does not wait for it.</summary>
-    public bool IsLeftBehind => _roster.Peers.Any(static peer => peer.Held.Standing == PeerStanding.Withholding);
+    public bool IsLeftBehind => _roster.Peers.Any(static peer => peer.Held.Standing == PeerRelevance.Withholding);
 
-    public CacheFigures GetFigures(TimeSpan now)
+    public CacheStatistics GetStatistics(TimeSpan now)
     {
         EntryLog log = _copy.Log;
         bool isServing = _hasCaughtUp && _roster.MayServe(PeerRoster.NoTicket, now);
-        return new CacheFigures(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing)
+        return new CacheStatistics(log.Values, log.Bytes, log.Evictions, log.Writers.Count, isServing)
         {
             TagBytes = log.Tags.Bytes + log.Tags.LastingBytes,
             HasForgottenTags = log.Tags.HasForgotten,
@@ -78,7 +78,7 @@ internal sealed partial class CacheMachine
     /// <param name="now">The uptime.</param>
     public bool TryAdmit(long ticket, TimeSpan now)
     {
-        NoticePause(now);
+        DetectPause(now);
         return _roster.MayServe(ticket, now);
     }
 
@@ -115,7 +115,7 @@ internal sealed partial class CacheMachine
 
     /// <summary>Sets or removes a key if the caller is admitted. Otherwise the new timestamp might not exceed those of
     /// all acknowledged writes.</summary>
-    public bool TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket, IWriteCaller caller, TimeSpan now)
+    public bool TryWrite(string key, byte[]? value, DistributedCacheEntryOptions? options, long ticket, IWriteWaiter caller, TimeSpan now)
     {
         if (!TryAdmit(ticket, now))
         {
@@ -123,12 +123,12 @@ internal sealed partial class CacheMachine
         }
 
         _copy.Write(key, value, options, now);
-        AwaitConfirmation(caller, now);
+        AwaitAcks(caller, now);
         return true;
     }
 
     /// <summary>Like <see cref="TryWrite"/>, for <see cref="CacheCopy.RemoveNext"/>.</summary>
-    public RemovedEntries? TryRemoveNext(string prefix, long position, long ticket, IWriteCaller caller, TimeSpan now)
+    public RemovedEntries? TryRemoveNext(string prefix, long position, long ticket, IWriteWaiter caller, TimeSpan now)
     {
         if (!TryAdmit(ticket, now))
         {
@@ -136,14 +136,14 @@ internal sealed partial class CacheMachine
         }
 
         RemovedEntries removed = _copy.RemoveNext(prefix, position, now);
-        AwaitConfirmation(caller, now);
+        AwaitAcks(caller, now);
         return removed;
     }
 
-    /// <summary>Must be called at startup, and then every <see cref="CacheLimits.Tick"/>.</summary>
+    /// <summary>Must be called at startup, and then every <see cref="CacheLimits.TickInterval"/>.</summary>
     public void Tick(TimeSpan now)
     {
-        NoticePause(now);
+        DetectPause(now);
         _awakeAt = now;
         _roster.OnTick(now);
         Settle(now);
@@ -156,10 +156,10 @@ internal sealed partial class CacheMachine
 
     /// <summary>Starts the hand-over of the entries, for which the shutdown should wait.</summary>
     /// <param name="now">The uptime.</param>
-    /// <param name="isHeir">Selects the possible successors; null for all that are not shutting down.</param>
-    public CacheHandOver StartHandOver(TimeSpan now, Func<NodeId, bool>? isHeir = null)
+    /// <param name="isSuccessor">Selects the possible successors; null for all that are not shutting down.</param>
+    public CacheHandOver StartHandOver(TimeSpan now, Func<NodeId, bool>? isSuccessor = null)
     {
-        _handOver = new CacheHandOver(_copy, _roster, now, isHeir);
+        _handOver = new CacheHandOver(_copy, _roster, now, isSuccessor);
         _host.WakeHeldPulls();
         TakeTicket();
         return _handOver;
@@ -176,21 +176,21 @@ internal sealed partial class CacheMachine
     /// <summary>Fails the waiting writes. No input may follow.</summary>
     public void Close() => _writes.Fail(WriteResult.Stopped, madeBy: TimeSpan.MaxValue);
 
-    private void AwaitConfirmation(IWriteCaller caller, TimeSpan now)
+    private void AwaitAcks(IWriteWaiter caller, TimeSpan now)
     {
         _host.WakeHeldPulls();
         _writes.Add(_copy.Written, caller, now);
-        _writes.Release(_roster.FindConfirmed(now), madeBy: TimeSpan.MinValue);
+        _writes.Release(_roster.FindAcked(now), madeBy: TimeSpan.MinValue);
     }
 
     /// <summary>Detects that this process was paused. Callers, ticks, pulls and pages all check this first, because any
     /// of them may be the first to run after a pause.</summary>
-    private void NoticePause(TimeSpan now)
+    private void DetectPause(TimeSpan now)
     {
-        if (now - _awakeAt > CacheLimits.Pause)
+        if (now - _awakeAt > CacheLimits.MinPauseDuration)
         {
             _roster.OnPause(_awakeAt, now);
-            _awakeAt = _turnedAt = now;
+            _awakeAt = _phaseChangedAt = now;
         }
     }
 
@@ -202,16 +202,16 @@ internal sealed partial class CacheMachine
         if (_hasCaughtUp != _roster.TryEndRecovery(now))
         {
             _hasCaughtUp = !_hasCaughtUp;
-            _turnedAt = now;
+            _phaseChangedAt = now;
         }
 
         RestoreIfAlone(now);
         if (_hasCaughtUp)
         {
-            _writes.Release(_roster.FindConfirmed(now), madeBy: FindOutlived(now));
-            _writes.Fail(WriteResult.Backlog, madeBy: now - CacheLimits.BacklogWait);
+            _writes.Release(_roster.FindAcked(now), madeBy: FindLeaseCutoff(now));
+            _writes.Fail(WriteResult.Backlog, madeBy: now - CacheLimits.BacklogTimeout);
         }
-        else if (now - _turnedAt >= CacheLimits.CallerWait)
+        else if (now - _phaseChangedAt >= CacheLimits.CatchUpTimeout)
         {
             _writes.Fail(WriteResult.NotCaughtUp, madeBy: now);
         }
@@ -241,9 +241,9 @@ internal sealed partial class CacheMachine
 
     /// <summary>Returns the cutoff time up to which writes may return unacknowledged. After one lease duration, every
     /// lease from before a write has expired, and every later lease was delivered with that write.</summary>
-    private TimeSpan FindOutlived(TimeSpan now)
+    private TimeSpan FindLeaseCutoff(TimeSpan now)
     {
-        TimeSpan leaseAgo = now - CacheLimits.Lease;
+        TimeSpan leaseAgo = now - CacheLimits.LeaseDuration;
         if (_writes.FindOldest(madeBy: leaseAgo) is null)
         {
             return TimeSpan.MinValue;
@@ -251,24 +251,24 @@ internal sealed partial class CacheMachine
 
         // This does not hold for leases that were assumed after a pause or renewed in a backlog. Also, the pages of a
         // lagging instance may arrive after their pulls have timed out.
-        bool isInDoubt = _turnedAt > leaseAgo || _roster.Peers.Any(peer => peer.Granted.IsInBacklog(now))
-            || _host.Pace.Explains(CacheLimits.Lease);
+        bool isInDoubt = _phaseChangedAt > leaseAgo || _roster.Peers.Any(peer => peer.Granted.IsInBacklog(now))
+            || _host.Lag.Explains(CacheLimits.LeaseDuration);
         return isInDoubt ? TimeSpan.MinValue : leaseAgo;
     }
 
     private void Prune(TimeSpan now)
     {
-        _copy.Sweep(now, _roster.Marks.FindSettled(_roster.Peers, now));
-        if (now - _tidiedAt < CacheLimits.Tidying)
+        _copy.Sweep(now, _roster.Tombstones.FindSettled(_roster.Peers, now));
+        if (now - _writersPrunedAt < CacheLimits.WriterPruneInterval)
         {
             return;
         }
 
-        _tidiedAt = now;
-        _copy.Writers.Tidy(_roster.Peers.Select(static peer => peer.Node.Id).Append(_copy.Self).ToHashSet(), now);
+        _writersPrunedAt = now;
+        _copy.Writers.Prune(_roster.Peers.Select(static peer => peer.Node.Id).Append(_copy.Self).ToHashSet(), now);
         foreach (CachePeer peer in _roster.Peers)
         {
-            peer.Follower.Tidy();
+            peer.Follower.PruneWriters();
         }
     }
 }

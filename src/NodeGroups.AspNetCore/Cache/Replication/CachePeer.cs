@@ -10,7 +10,7 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
 
     public Peer Node => node;
 
-    public PeerLog Log { get; } = new(copy);
+    public PeerLogCursor Log { get; } = new(copy);
 
     public HeldLease Held { get; } = new(host, metAt);
 
@@ -33,33 +33,33 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
     public bool HasEnded { get; private set; }
 
     /// <summary>Gets when the peer last responded or pulled.</summary>
-    public TimeSpan HeardAt => TimeSpan.Max(Held.SilentSince, Follower.PulledAt ?? TimeSpan.MinValue);
+    public TimeSpan LastContactAt => TimeSpan.Max(Held.SilentSince, Follower.PulledAt ?? TimeSpan.MinValue);
 
     /// <summary>Returns whether the peer was met recently, and has not reported that it already had its first
     /// copy.</summary>
-    public bool MayBeStarting(TimeSpan now) => HadStarted != true && now - _metAt < CacheLimits.SilenceAtStart;
+    public bool MayBeStarting(TimeSpan now) => HadStarted != true && now - _metAt < CacheLimits.StartupSilenceTimeout;
 
     /// <summary>Returns whether the peer is running, and has pulled within one lease duration.</summary>
-    public bool IsPulling(TimeSpan now) => !HasEnded && now - Follower.PulledAt < CacheLimits.Lease;
+    public bool IsPulling(TimeSpan now) => !HasEnded && now - Follower.PulledAt < CacheLimits.LeaseDuration;
 
     /// <summary>Returns whether the peer has a larger memory limit than another peer, or is too new to have reported
     /// one.</summary>
     public bool MayHoldMoreThan(CachePeer other, TimeSpan now) =>
-        BytesLimit is null ? other.BytesLimit is not null && now - _metAt < CacheLimits.Lease : BytesLimit > other.BytesLimit;
+        BytesLimit is null ? other.BytesLimit is not null && now - _metAt < CacheLimits.LeaseDuration : BytesLimit > other.BytesLimit;
 
     /// <summary>Applies the response to a pull.</summary>
     /// <returns>False if the page does not continue the previous page, and so counts as a failure.</returns>
-    public bool TryTake(OpenPull pull, Page page, TimeSpan now)
+    public bool TryApplyPage(OpenPull pull, Page page, TimeSpan now)
     {
         bool wasInStep = Log.IsInStep;
-        if (!Log.TryTake(pull, page, now))
+        if (!Log.TryApplyPage(pull, page, now))
         {
             return false;
         }
 
         HasEnded = false;
         HadStarted ??= page.HasStarted;
-        FindsThisSlow = page.FindsAskerSlow;
+        FindsThisSlow = page.FindsRequesterSlow;
         BytesLimit = pull.Request.IsInStep ? BytesLimit : page.BytesLimit;
         if (!wasInStep && !page.IsBehind)
         {
@@ -74,15 +74,15 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
             Held.OnPage(pull, page, now);
         }
 
-        if (Held.FindNeed(now) == CallerNeed.CatchUp)
+        if (Held.FindNeed(now) == WaitCondition.CatchUp)
         {
-            NextPull = PullStep.InTurn;
+            NextPull = PullStep.AsCopySource;
         }
         else
         {
             // Until the last lease expires, the peer's writes still wait for the pull that acknowledges them.
             bool isAwaited = page.Parts.Count > 0 && Held.MayBindPeer(now);
-            NextPull = Held.Standing == PeerStanding.Withholding && !isAwaited ? PullStep.OnDemand : PullStep.AtOnce;
+            NextPull = Held.Standing == PeerRelevance.Withholding && !isAwaited ? PullStep.OnDemand : PullStep.AtOnce;
         }
 
         return true;

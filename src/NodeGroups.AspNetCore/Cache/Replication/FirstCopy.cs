@@ -6,49 +6,49 @@ namespace NodeGroups.Caching;
 /// first.</remarks>
 /// <param name="log">The source's log.</param>
 /// <param name="page">The page to fill.</param>
-/// <param name="pull">The pull, which has a <see cref="Pull.Place"/>.</param>
+/// <param name="pull">The pull, which has a <see cref="Pull.CopyCursor"/>.</param>
 /// <param name="isKnown">Tells whether the follower has an entry from another source.</param>
 internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<CacheEntry, bool> isKnown)
 {
-    private CopyPlace _place =
-        pull.Place is { Start: > 0 } place ? place : new CopyPlace(log.End, Forward: 0, TimeSpan.MaxValue, Backward: 0, Cut: 0);
+    private CopyCursor _cursor =
+        pull.CopyCursor is { Start: > 0 } place ? place : new CopyCursor(log.End, Forward: 0, TimeSpan.MaxValue, Backward: 0, SplitPosition: 0);
 
     public Page ReadPage()
     {
         bool isComplete = TryAddForward() && TryAddBackward();
 
         // The cursor means that nothing before it is needed, so it must not advance until the copy is complete.
-        return isComplete ? new Page(page.Parts, log.End, IsComplete: true) : new Page(page.Parts, pull.Cursor, IsComplete: false) { Place = _place };
+        return isComplete ? new Page(page.Parts, log.End, IsComplete: true) : new Page(page.Parts, pull.Cursor, IsComplete: false) { CopyCursor = _cursor };
     }
 
-    private bool GoesForward(CacheEntry entry) => entry.Position > _place.Start || entry.IsPinned || entry.Version.Expiry == default;
+    private bool GoesForward(CacheEntry entry) => entry.Position > _cursor.Start || entry.IsPinned || entry.Version.Expiry == default;
 
     private bool TryAddForward()
     {
-        foreach (CacheEntry entry in log.After(_place.Forward).Where(GoesForward))
+        foreach (CacheEntry entry in log.After(_cursor.Forward).Where(GoesForward))
         {
             if (!TryAdd(entry))
             {
                 return false;
             }
 
-            _place = _place with { Forward = entry.Position };
+            _cursor = _cursor with { Forward = entry.Position };
         }
 
-        _place = _place with { Forward = log.End };
+        _cursor = _cursor with { Forward = log.End };
         return true;
     }
 
     private bool TryAddBackward()
     {
-        foreach (CacheEntry entry in log.OlderThan(_place.ChangedAt, _place.Backward).Where(entry => !GoesForward(entry)))
+        foreach (CacheEntry entry in log.OlderThan(_cursor.ChangedAt, _cursor.Backward).Where(entry => !GoesForward(entry)))
         {
             if (!TryAdd(entry))
             {
                 return false;
             }
 
-            _place = _place with { ChangedAt = entry.ChangedAt, Backward = entry.Position };
+            _cursor = _cursor with { ChangedAt = entry.ChangedAt, Backward = entry.Position };
         }
 
         return true;
@@ -56,12 +56,12 @@ internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<
 
     private bool TryAdd(CacheEntry entry)
     {
-        if (isKnown(entry) || page.TryAdd(entry, entry.Position == _place.Cut ? pull.Offset : 0))
+        if (isKnown(entry) || page.TryAdd(entry, entry.Position == _cursor.SplitPosition ? pull.Offset : 0))
         {
             return true;
         }
 
-        _place = _place with { Cut = entry.Position };
+        _cursor = _cursor with { SplitPosition = entry.Position };
         return false;
     }
 }
@@ -72,5 +72,5 @@ internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<
 /// <param name="Forward">The position that the forward pass has reached.</param>
 /// <param name="ChangedAt">The time of the last entry of the backward pass, as an uptime of the source.</param>
 /// <param name="Backward">The position of that entry.</param>
-/// <param name="Cut">The position of the entry at which the last page ended, and to which the pull's offset belongs.</param>
-internal readonly record struct CopyPlace(long Start, long Forward, TimeSpan ChangedAt, long Backward, long Cut);
+/// <param name="SplitPosition">The position of the entry at which the last page ended, and to which the pull's offset belongs.</param>
+internal readonly record struct CopyCursor(long Start, long Forward, TimeSpan ChangedAt, long Backward, long SplitPosition);

@@ -9,7 +9,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// <summary>The peer's progress when this instance last pulled from it. The peer's own later pull can overtake its
     /// response.</summary>
     private readonly Dictionary<NodeId, long> _knownAtRequest = [];
-    private readonly PageSize _size = new(pageBytes);
+    private readonly PageSizeController _size = new(pageBytes);
     private Pull? _latest;
 
     /// <summary>When the page before <see cref="_latest"/> was sent.</summary>
@@ -25,7 +25,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     public long Cursor => _latest?.Cursor ?? 0;
 
     /// <summary>Gets the number up to which the peer has acknowledged this instance's changes.</summary>
-    public long Confirmed => _known.GetValueOrDefault(copy.Self);
+    public long Acked => _known.GetValueOrDefault(copy.Self);
 
     public bool IsLeaving => _latest is { IsLeaving: true };
 
@@ -50,7 +50,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
     public void OnPull(Pull pull, TimeSpan now)
     {
-        _size.OnPull(hasArrived: pull.IsInStep || (pull.Cursor, pull.Offset, pull.Place) != (_latest?.Cursor, _latest?.Offset, _latest?.Place), now);
+        _size.OnPull(hasArrived: pull.IsInStep || (pull.Cursor, pull.Offset, pull.CopyCursor) != (_latest?.Cursor, _latest?.Offset, _latest?.CopyCursor), now);
         _latest = pull;
         _answeredBeforePull = AnsweredAt;
         PulledAt = now;
@@ -68,8 +68,8 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     public Page Answer(Pull pull, TimeSpan now)
     {
         AnsweredAt = now;
-        Page page = pull is { Place: not null, IsInStep: false }
-            ? new FirstCopy(copy.Log, new PageBuilder(copy, _size, now, cutsAny: true), pull, IsKnown).ReadPage()
+        Page page = pull is { CopyCursor: not null, IsInStep: false }
+            ? new FirstCopy(copy.Log, new PageBuilder(copy, _size, now, maySplitAny: true), pull, IsKnown).ReadPage()
             : ReadPage(pull, now, mayDefer: pull.IsInStep);
         if (!page.IsComplete && pull.IsInStep)
         {
@@ -80,7 +80,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         _size.OnSent(page, now);
         if (!page.IsComplete)
         {
-            return page with { IsLinkThin = _size.IsLinkThin };
+            return page with { IsLowBandwidth = _size.IsLowBandwidth };
         }
 
         List<WriterProgress> known = [new(copy.Self, copy.Written)];
@@ -91,11 +91,11 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
         }
 
         page = page with { Known = known };
-        return copy.Writers.FindEvicted(copy.Self, now) is { } own && own.Number > Confirmed ? AddEvictions(page, [own], now) : page;
+        return copy.Writers.FindEvicted(copy.Self, now) is { } own && own.Number > Acked ? AddEvictions(page, [own], now) : page;
     }
 
     /// <summary>Forgets the writers that the copy has forgotten.</summary>
-    public void Tidy()
+    public void PruneWriters()
     {
         foreach (NodeId writer in _known.Keys.Where(writer => !copy.Writers.Contains(writer)))
         {
@@ -128,7 +128,7 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
 
     private Page ReadPage(Pull pull, TimeSpan now, bool mayDefer)
     {
-        PageBuilder page = new(copy, _size, now, cutsAny: false);
+        PageBuilder page = new(copy, _size, now, maySplitAny: false);
         long cursor = copy.Log.End;
         foreach (CacheEntry entry in copy.Log.After(pull.Cursor))
         {
@@ -154,5 +154,5 @@ internal sealed class Follower(CacheCopy copy, int pageBytes)
     /// are two exceptions: an entry that replaced an unacknowledged local write, because the next pull acknowledges
     /// that write, and a lasting tag record, because a watermark may have replaced any record.</summary>
     private bool ComesDirectly(CacheEntry entry, Pull pull) =>
-        entry.OwnNumber <= Confirmed && pull.HasLeaseOf(entry.Writer) && entry is not { IsPinned: true, CanBeForgotten: false };
+        entry.OwnNumber <= Acked && pull.HasLeaseOf(entry.Writer) && entry is not { IsPinned: true, CanBeForgotten: false };
 }

@@ -15,21 +15,21 @@ internal sealed class GrantedLease(ICacheHost host)
     /// <summary>Returns whether writes must wait for the peer: the lease is valid, or may have expired only because
     /// this process lags. In that case, the peer sees silence and serves without a lease.</summary>
     public bool Binds(TimeSpan now) =>
-        IsValid(now) || (_end != default && !IsWithheld && host.Pace.Explains(now - _end + CacheLimits.Lease));
+        IsValid(now) || (_end != default && !IsWithheld && host.Lag.Explains(now - _end + CacheLimits.LeaseDuration));
 
     /// <summary>Returns whether the peer may hold a lease that did not come with all waiting writes.</summary>
     public bool IsInBacklog(TimeSpan now) => _backlogEnd > now;
 
     /// <summary>Grants the lease with a complete page.</summary>
-    public void Grant(TimeSpan now) => (_end, IsWithheld) = (now + CacheLimits.Lease, false);
+    public void Grant(TimeSpan now) => (_end, IsWithheld) = (now + CacheLimits.LeaseDuration, false);
 
     /// <summary>Renews the lease with an incomplete page, so that a burst of writes delays writers and not
     /// readers.</summary>
-    public void RenewInBacklog(TimeSpan now) => _end = _backlogEnd = now + CacheLimits.Lease;
+    public void RenewInBacklog(TimeSpan now) => _end = _backlogEnd = now + CacheLimits.LeaseDuration;
 
     /// <summary>Makes writes wait for a peer that has served without a lease, until it has had time to request
     /// one.</summary>
-    public void Assume(TimeSpan now) => _end = now + CacheLimits.Lease;
+    public void Assume(TimeSpan now) => _end = now + CacheLimits.LeaseDuration;
 
     /// <summary>Lets the current lease expire.</summary>
     public void Withhold() => IsWithheld = true;

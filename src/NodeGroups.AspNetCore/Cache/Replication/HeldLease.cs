@@ -3,7 +3,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Caching;
 
 /// <summary>The read lease that this instance's distributed cache holds from a peer. While it is valid, no write of
-/// that peer returns before this instance has it. Without a valid lease, <see cref="PeerStanding"/> decides what
+/// that peer returns before this instance has it. Without a valid lease, <see cref="PeerRelevance"/> decides what
 /// callers wait for.</summary>
 /// <param name="host">Tells whether this process lags.</param>
 /// <param name="metAt">When the peer was met. From then on, its writes wait as if it had granted a lease.</param>
@@ -19,15 +19,15 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
     private long _completePull;
 
     /// <summary>Whether pulls are being sent. Otherwise the peer's silence means nothing.</summary>
-    private bool _isAsked;
+    private bool _isPulling;
 
-    public PeerStanding Standing { get; private set; }
+    public PeerRelevance Standing { get; private set; }
 
     /// <summary>Gets when the peer last responded, was met, or became awaited.</summary>
     public TimeSpan SilentSince { get; private set; } = metAt;
 
     /// <summary>Gets whether callers wait for the peer until it responds or is abandoned.</summary>
-    public bool IsExpected => Standing is PeerStanding.Awaited or PeerStanding.Withholding;
+    public bool IsExpected => Standing is PeerRelevance.Awaited or PeerRelevance.Withholding;
 
     public bool IsValid(TimeSpan now) => _end > now;
 
@@ -36,23 +36,23 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
 
     /// <summary>Returns whether a write of the peer waited for this instance, because of a lease or because they had
     /// just met.</summary>
-    public bool Covers(TimeSpan writtenAt, TimeSpan now) => IsValid(now) || (writtenAt >= _metAt && now - _metAt < CacheLimits.Lease);
+    public bool Covers(TimeSpan writtenAt, TimeSpan now) => IsValid(now) || (writtenAt >= _metAt && now - _metAt < CacheLimits.LeaseDuration);
 
     /// <summary>Returns what a caller must wait for to see every write that has returned at the peer.</summary>
-    public CallerNeed FindNeed(TimeSpan now)
+    public WaitCondition FindNeed(TimeSpan now)
     {
         if (IsValid(now))
         {
-            return CallerNeed.Nothing;
+            return WaitCondition.Nothing;
         }
 
-        TimeSpan silence = now - TimeSpan.Max(_metAt, _end - CacheLimits.Lease);
+        TimeSpan silence = now - TimeSpan.Max(_metAt, _end - CacheLimits.LeaseDuration);
         return Standing switch
         {
-            PeerStanding.Awaited => CallerNeed.CatchUp,
-            PeerStanding.Withholding => CallerNeed.LaterAnswer,
-            PeerStanding.Trusted when silence >= CacheLimits.Lease && !IsEvidence(silence) => CallerNeed.LaterAnswer,
-            _ => CallerNeed.Nothing,
+            PeerRelevance.Awaited => WaitCondition.CatchUp,
+            PeerRelevance.Withholding => WaitCondition.LaterAnswer,
+            PeerRelevance.Trusted when silence >= CacheLimits.LeaseDuration && !IsRealSilence(silence) => WaitCondition.LaterAnswer,
+            _ => WaitCondition.Nothing,
         };
     }
 
@@ -60,14 +60,14 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
     public bool HasAnswerAfter(long ticket) => _completePull > ticket;
 
     /// <summary>Returns whether an expected peer has been silent for so long that this instance serves without it.</summary>
-    public bool IsOverdue(TimeSpan limit, TimeSpan now) => IsExpected && now - SilentSince >= limit && IsEvidence(now - SilentSince);
+    public bool IsOverdue(TimeSpan limit, TimeSpan now) => IsExpected && now - SilentSince >= limit && IsRealSilence(now - SilentSince);
 
     /// <summary>Returns whether the peer was neither silent nor abandoned at a time.</summary>
-    public bool WasInContact(TimeSpan at) => IsExpected || (Standing == PeerStanding.Trusted && at - SilentSince < CacheLimits.Lease);
+    public bool WasInContact(TimeSpan at) => IsExpected || (Standing == PeerRelevance.Trusted && at - SilentSince < CacheLimits.LeaseDuration);
 
-    public void OnPullsStarted(TimeSpan now) => (_isAsked, SilentSince) = (true, now);
+    public void OnPullsStarted(TimeSpan now) => (_isPulling, SilentSince) = (true, now);
 
-    public void OnPullsStopped() => _isAsked = false;
+    public void OnPullsStopped() => _isPulling = false;
 
     /// <summary>Applies a page. The lease counts from when the pull was sent, so it expires here before it does at the
     /// peer.</summary>
@@ -79,22 +79,22 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
             _completePull = pull.Number;
         }
 
-        if (page.IsLease)
+        if (page.GrantsLease)
         {
-            Standing = PeerStanding.Trusted;
-            _end = pull.SentAt + CacheLimits.Lease;
-            _endAtPeer = now + CacheLimits.Lease;
+            Standing = PeerRelevance.Trusted;
+            _end = pull.SentAt + CacheLimits.LeaseDuration;
+            _endAtPeer = now + CacheLimits.LeaseDuration;
         }
         else
         {
-            Standing = page.IsComplete ? PeerStanding.Withholding : PeerStanding.Awaited;
+            Standing = page.IsComplete ? PeerRelevance.Withholding : PeerRelevance.Awaited;
         }
     }
 
     /// <summary>Discards the lease and all pages so far, so that callers wait for the peer.</summary>
     public void Await(TimeSpan now)
     {
-        Standing = PeerStanding.Awaited;
+        Standing = PeerRelevance.Awaited;
         SilentSince = now;
         _end = default;
         _completePull = 0;
@@ -104,9 +104,9 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
     /// page.</summary>
     public void Surrender() => _end = default;
 
-    public void Abandon() => Standing = PeerStanding.Abandoned;
+    public void Abandon() => Standing = PeerRelevance.Abandoned;
 
     /// <summary>Returns whether the peer is really silent. If this process lags, the response may be waiting
     /// here.</summary>
-    private bool IsEvidence(TimeSpan silence) => _isAsked && !host.Pace.Explains(silence);
+    private bool IsRealSilence(TimeSpan silence) => _isPulling && !host.Lag.Explains(silence);
 }

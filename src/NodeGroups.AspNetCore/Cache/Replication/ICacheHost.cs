@@ -13,7 +13,7 @@ internal interface ICacheHost
     GroupView View { get; }
 
     /// <summary>Gets how much this process lags, which may explain a peer's apparent silence.</summary>
-    OwnPace Pace { get; }
+    ProcessLag Lag { get; }
 
     bool IsSlow(NodeId member);
 

@@ -14,8 +14,8 @@ internal sealed record OpenPull(CachePeer Peer, Pull Request, long Number, TimeS
     /// running.</summary>
     /// <remarks>One slow page proves nothing, for example after a wait for another peer's copy. A peer that has just
     /// started lags during JIT compilation, and serves nothing yet.</remarks>
-    public bool FindsRunningBehindCut(PullOutcome outcome) => !Request.IsInStep && (outcome.Page is { } page
-        ? page.IsTrickle && Peer.Held.Standing == PeerStanding.Abandoned
+    public bool ShowsPartitionFromRunningPeer(PullOutcome outcome) => !Request.IsInStep && (outcome.Page is { } page
+        ? page.IsTrickle && Peer.Held.Standing == PeerRelevance.Abandoned
         : outcome.Result == CallResult.TimedOut && Peer.Follower.PulledAt > SentAt && !Peer.MayBeStarting(SentAt));
 }
 

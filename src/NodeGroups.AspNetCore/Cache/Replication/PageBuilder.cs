@@ -5,12 +5,12 @@ namespace NodeGroups.Caching;
 /// <param name="copy">This instance's copy.</param>
 /// <param name="size">The size of the follower's pages.</param>
 /// <param name="now">The uptime.</param>
-/// <param name="cutsAny">Whether any value may be split across pages. Older versions expect that only of a page's first
+/// <param name="maySplitAny">Whether any value may be split across pages. Older versions expect that only of a page's first
 /// value.</param>
-internal sealed class PageBuilder(CacheCopy copy, PageSize size, TimeSpan now, bool cutsAny)
+internal sealed class PageBuilder(CacheCopy copy, PageSizeController size, TimeSpan now, bool maySplitAny)
 {
     private readonly List<EntryPart> _parts = [];
-    private int _room;
+    private int _bytesLeft;
 
     public IReadOnlyList<EntryPart> Parts => _parts;
 
@@ -22,17 +22,17 @@ internal sealed class PageBuilder(CacheCopy copy, PageSize size, TimeSpan now, b
     {
         copy.Log.FreeIfInvalid(entry, now, copy.Date);
         bool isFirst = _parts.Count == 0;
-        EntryPart part = EntryPart.Of(entry, (isFirst || cutsAny) && offset < entry.Value?.Length ? offset : 0, now);
-        _room = (isFirst ? size.GetRoom(entry.Key) : _room) - part.Size;
-        if (_room >= 0)
+        EntryPart part = EntryPart.Of(entry, (isFirst || maySplitAny) && offset < entry.Value?.Length ? offset : 0, now);
+        _bytesLeft = (isFirst ? size.GetCapacity(entry.Key) : _bytesLeft) - part.Size;
+        if (_bytesLeft >= 0)
         {
             _parts.Add(part);
         }
-        else if (isFirst || (cutsAny && part.Bytes.Length + _room > 0))
+        else if (isFirst || (maySplitAny && part.Bytes.Length + _bytesLeft > 0))
         {
-            _parts.Add(part with { Bytes = part.Bytes[..(part.Bytes.Length + _room)] });
+            _parts.Add(part with { Bytes = part.Bytes[..(part.Bytes.Length + _bytesLeft)] });
         }
 
-        return _room >= 0;
+        return _bytesLeft >= 0;
     }
 }

@@ -14,7 +14,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
     /// <summary>The members that have no cache of this name, or have closed it.</summary>
     private readonly HashSet<NodeId> _outsiders = [];
-    private readonly Recovery _recovery = new();
+    private readonly CacheRecovery _recovery = new();
     private GroupView? _view;
 
     /// <summary>Responses to pulls up to this number prove nothing, because they may predate a pause or a
@@ -23,7 +23,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
     public IReadOnlyList<CachePeer> Peers => _peers;
 
-    public MarkRetention Marks { get; } = new();
+    public TombstonePruning Tombstones { get; } = new();
 
     /// <summary>Gets the number of the latest pull, which is the ticket of a caller that comes now.</summary>
     public long LastPull { get; private set; }
@@ -34,10 +34,10 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     /// <summary>Gets whether an instance has responded that already had its first copy when it was met.</summary>
     public bool HasMetOlder { get; private set; }
 
-    /// <inheritdoc cref="Recovery.HasStarted"/>
+    /// <inheritdoc cref="CacheRecovery.HasStarted"/>
     public bool HasStarted => _recovery.HasStarted;
 
-    /// <inheritdoc cref="Recovery.IsCopyIncomplete"/>
+    /// <inheritdoc cref="CacheRecovery.IsCopyIncomplete"/>
     public bool IsCopyIncomplete(TimeSpan now) => _recovery.IsCopyIncomplete(now);
 
     /// <summary>Returns whether this instance has every write that returned before a caller took its ticket.</summary>
@@ -45,8 +45,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     {
         foreach (CachePeer peer in _peers)
         {
-            CallerNeed need = peer.Held.FindNeed(now);
-            if (need == CallerNeed.CatchUp || (need == CallerNeed.LaterAnswer && !peer.Held.HasAnswerAfter(ticket)))
+            WaitCondition need = peer.Held.FindNeed(now);
+            if (need == WaitCondition.CatchUp || (need == WaitCondition.LaterAnswer && !peer.Held.HasAnswerAfter(ticket)))
             {
                 return false;
             }
@@ -58,7 +58,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     /// <summary>Returns the number up to which this instance's writes may return.</summary>
     /// <remarks>Every peer with a binding lease must have acknowledged them. If there is no such peer, one slow peer
     /// must have, so that a single crash loses no write.</remarks>
-    public long FindConfirmed(TimeSpan now)
+    public long FindAcked(TimeSpan now)
     {
         long? byAll = null;
         long? byAnySlow = null;
@@ -66,11 +66,11 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         {
             if (peer.Granted.Binds(now))
             {
-                byAll = Math.Min(byAll ?? long.MaxValue, peer.Follower.Confirmed);
+                byAll = Math.Min(byAll ?? long.MaxValue, peer.Follower.Acked);
             }
             else if (peer.Granted.IsWithheld && peer.IsPulling(now))
             {
-                byAnySlow = Math.Max(byAnySlow ?? 0, peer.Follower.Confirmed);
+                byAnySlow = Math.Max(byAnySlow ?? 0, peer.Follower.Acked);
             }
         }
 
@@ -83,7 +83,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     {
         foreach (CachePeer peer in _peers)
         {
-            if (peer.Held.FindNeed(now) == CallerNeed.CatchUp)
+            if (peer.Held.FindNeed(now) == WaitCondition.CatchUp)
             {
                 return false;
             }
@@ -104,7 +104,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     /// <summary>Returns whether a peer with a larger memory limit should be copied first. After a complete page from
     /// the smaller peer, the others would not send what that peer has evicted.</summary>
     public bool HasLargerSource(CachePeer peer, TimeSpan now) =>
-        _peers.Exists(other => other.Held.FindNeed(now) == CallerNeed.CatchUp && other.MayHoldMoreThan(peer, now));
+        _peers.Exists(other => other.Held.FindNeed(now) == WaitCondition.CatchUp && other.MayHoldMoreThan(peer, now));
 
     /// <summary>Returns the peer of a node, and adds it if it is new.</summary>
     public CachePeer Meet(Peer node, TimeSpan now)
@@ -140,7 +140,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
     public void OnTick(TimeSpan now)
     {
-        TimeSpan limit = HasStarted ? CacheLimits.Silence : CacheLimits.SilenceAtStart;
+        TimeSpan limit = HasStarted ? CacheLimits.SilenceTimeout : CacheLimits.StartupSilenceTimeout;
         _peers.FindAll(peer => peer.Held.IsOverdue(limit, now)).ForEach(peer => Abandon(peer, now));
         _peers.ForEach(static peer => peer.OnTick());
     }
@@ -150,7 +150,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     {
         _lastVoidPull = LastPull;
         _recovery.OnPause();
-        if (now - since >= CacheLimits.Memory && _peers.Count > 0)
+        if (now - since >= CacheLimits.TombstoneRetention && _peers.Count > 0)
         {
             // The others may have forgotten removals.
             copy.Clear();
@@ -159,14 +159,14 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
         foreach (CachePeer peer in _peers)
         {
-            if (peer.Held.WasInContact(since) || since - peer.Follower.PulledAt < CacheLimits.Silence)
+            if (peer.Held.WasInContact(since) || since - peer.Follower.PulledAt < CacheLimits.SilenceTimeout)
             {
                 _recovery.TryAdd(peer.Node.Id);
                 peer.Await(now);
             }
         }
 
-        if (now - since > CacheLimits.Silence)
+        if (now - since > CacheLimits.SilenceTimeout)
         {
             _recovery.SearchSuccessors(now);
         }
@@ -182,9 +182,9 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     }
 
     /// <summary>Adds this instance's memory limit and absence age to a page, unless the requester knows them.</summary>
-    public Page AddMemory(Page page, Pull pull, TimeSpan now) => pull.IsInStep && page.Evicted.Count == 0
+    public Page AddLimitAndAbsence(Page page, Pull pull, TimeSpan now) => pull.IsInStep && page.Evicted.Count == 0
         ? page
-        : page with { BytesLimit = copy.Log.BytesLimit, AbsenceAge = Marks.FindAbsenceAge(_peers, now) };
+        : page with { BytesLimit = copy.Log.BytesLimit, AbsenceAge = Tombstones.FindAbsenceAge(_peers, now) };
 
     public void OnPullEnded(OpenPull pull, PullOutcome outcome, TimeSpan now)
     {
@@ -231,7 +231,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
     private bool TryTake(OpenPull pull, Page page, TimeSpan now)
     {
-        if (!pull.Peer.TryTake(pull, page, now))
+        if (!pull.Peer.TryApplyPage(pull, page, now))
         {
             return false;
         }
@@ -251,7 +251,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
         if (!pull.Request.IsInStep)
         {
-            Marks.OnPage(page, now);
+            Tombstones.OnPage(page, now);
             UpdateSmallestLimit();
         }
 
@@ -267,11 +267,11 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
     /// received them after their last pages, so they are queried again.</summary>
     private void Abandon(CachePeer peer, TimeSpan now)
     {
-        bool mayBeAhead = peer.Held.FindNeed(now) != CallerNeed.Nothing;
+        bool mayBeAhead = peer.Held.FindNeed(now) != WaitCondition.Nothing;
         peer.Held.Abandon();
         if (peer.HadStarted is null)
         {
-            _recovery.OnUnheardMember(now);
+            _recovery.OnSilentMemberAbandoned(now);
         }
 
         if (!mayBeAhead)
@@ -282,11 +282,11 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         _lastVoidPull = LastPull;
         foreach (CachePeer other in _peers)
         {
-            if (other.Held.Standing == PeerStanding.Withholding)
+            if (other.Held.Standing == PeerRelevance.Withholding)
             {
                 other.Held.Surrender();
             }
-            else if (other.Held.FindNeed(now) != CallerNeed.CatchUp && other.Held.WasInContact(now))
+            else if (other.Held.FindNeed(now) != WaitCondition.CatchUp && other.Held.WasInContact(now))
             {
                 other.Await(now);
             }
@@ -303,7 +303,7 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 
         if (!peer.HasEnded)
         {
-            Marks.OnVanished(now);
+            Tombstones.OnVanished(now);
         }
 
         Remove(peer);

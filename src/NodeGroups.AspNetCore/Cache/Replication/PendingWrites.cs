@@ -3,7 +3,7 @@ namespace NodeGroups.Caching;
 /// <summary>The queue of writes to the distributed cache that are waiting for acknowledgements.</summary>
 internal sealed class PendingWrites
 {
-    private readonly Queue<(long Number, TimeSpan Since, IWriteCaller Caller)> _writes = new();
+    private readonly Queue<(long Number, TimeSpan Since, IWriteWaiter Caller)> _writes = new();
 
     /// <summary>Gets the number of the latest write that has returned.</summary>
     public long Released { get; private set; }
@@ -13,25 +13,25 @@ internal sealed class PendingWrites
 
     /// <summary>Returns whether a peer has all writes that have returned, and delays no write that another peer has. A
     /// single slow peer must lose its lease, but a fast writer must not outrun all peers.</summary>
-    /// <param name="confirmed">The number up to which the peer has the writes.</param>
+    /// <param name="acked">The number up to which the peer has the writes.</param>
     /// <param name="highest">The highest such number of all instances.</param>
     /// <param name="madeBy">Later writes do not count as delayed.</param>
-    public bool KeepsUp(long confirmed, long highest, TimeSpan madeBy)
+    public bool KeepsUp(long acked, long highest, TimeSpan madeBy)
     {
         long? waiting = FindOldest(madeBy);
-        bool isOvertaken = confirmed < waiting && highest >= waiting;
-        return confirmed >= Released && !isOvertaken;
+        bool isOvertaken = acked < waiting && highest >= waiting;
+        return acked >= Released && !isOvertaken;
     }
 
-    public void Add(long number, IWriteCaller caller, TimeSpan now) => _writes.Enqueue((number, now, caller));
+    public void Add(long number, IWriteWaiter caller, TimeSpan now) => _writes.Enqueue((number, now, caller));
 
     /// <summary>Completes the writes up to a number, and all writes up to a time.</summary>
-    public void Release(long confirmed, TimeSpan madeBy)
+    public void Release(long acked, TimeSpan madeBy)
     {
-        while (_writes.TryPeek(out var write) && (write.Number <= confirmed || write.Since <= madeBy))
+        while (_writes.TryPeek(out var write) && (write.Number <= acked || write.Since <= madeBy))
         {
             Released = write.Number;
-            _writes.Dequeue().Caller.Release(WriteResult.Confirmed);
+            _writes.Dequeue().Caller.Release(WriteResult.Acknowledged);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeavi
 
     /// <summary>Gets the cursor of a <see cref="FirstCopy"/>, if one is requested. Versions up to 0.1.2109 ignore
     /// it.</summary>
-    public CopyPlace? Place { get; init; }
+    public CopyCursor? CopyCursor { get; init; }
 
     public bool HasLeaseOf(NodeId writer) => Known.Any(progress => progress.HasLease && progress.Writer == writer);
 }
@@ -37,7 +37,7 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
 {
     /// <summary>Gets whether the page grants a lease: the requester has all writes that have returned, and later writes
     /// wait for it.</summary>
-    public bool IsLease { get; init; } = IsComplete;
+    public bool GrantsLease { get; init; } = IsComplete;
 
     /// <summary>Gets whether the responder knows that it may lack changes of the requester.</summary>
     public bool IsBehind { get; init; }
@@ -46,7 +46,7 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
     public bool HasStarted { get; init; }
 
     /// <summary>Gets whether the responder considers the requester slow. Version 0.1.1752 never does.</summary>
-    public bool FindsAskerSlow { get; init; }
+    public bool FindsRequesterSlow { get; init; }
 
     /// <summary>Gets the requester's progress for each writer after this page.</summary>
     public IReadOnlyList<WriterProgress> Known { get; init; } = [];
@@ -69,13 +69,13 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
     public IReadOnlyList<EvictedPart> Evicted { get; init; } = [];
 
     /// <summary>Gets whether the page is incomplete, and the link has low bandwidth.</summary>
-    public bool IsLinkThin { get; init; }
+    public bool IsLowBandwidth { get; init; }
 
-    /// <summary>Gets the <see cref="Pull.Place"/> for the next pull of a first copy.</summary>
-    public CopyPlace? Place { get; init; }
+    /// <summary>Gets the <see cref="Pull.CopyCursor"/> for the next pull of a first copy.</summary>
+    public CopyCursor? CopyCursor { get; init; }
 
     /// <summary>Gets whether the page counts as no response, because callers could wait minutes for the rest.</summary>
-    public bool IsTrickle => IsLinkThin && !IsLease;
+    public bool IsTrickle => IsLowBandwidth && !GrantsLease;
 
     /// <summary>Returns what the responder has evicted.</summary>
     /// <param name="sentAt">When the pull was sent. Ages counted from the arrival of a late page would evict newer

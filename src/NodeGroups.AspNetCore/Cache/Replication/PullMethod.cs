@@ -10,7 +10,7 @@ internal static class PullMethod
 {
     private const int ProgressBytes = NodeId.SizeInBytes + 11;
     private const int EvictedBytes = NodeId.SizeInBytes + 30;
-    private const int PlaceBytes = 48;
+    private const int CopyCursorBytes = 48;
     private const int PeerBytes = NodeId.SizeInBytes + NodeAddress.HostLengthLimit + 4;
 
     /// <summary>The limit of timestamps, positions and ages, which keeps additions from overflowing.</summary>
@@ -40,7 +40,7 @@ internal static class PullMethod
     }
 
     /// <summary>Writes the optional last field, which most messages omit.</summary>
-    private static void WritePlace(ref WireWriter writer, CopyPlace? optional)
+    private static void WriteCopyCursor(ref WireWriter writer, CopyCursor? optional)
     {
         if (optional is { } place)
         {
@@ -48,20 +48,20 @@ internal static class PullMethod
             writer.WriteVarint((ulong)place.Forward);
             writer.WriteWord((ulong)place.ChangedAt.Ticks);
             writer.WriteVarint((ulong)place.Backward);
-            writer.WriteVarint((ulong)place.Cut);
+            writer.WriteVarint((ulong)place.SplitPosition);
         }
     }
 
-    private static CopyPlace? ReadPlace(ref WireReader reader) =>
+    private static CopyCursor? ReadCopyCursor(ref WireReader reader) =>
         reader.TryReadVarint(NumberLimit, out ulong start) && reader.TryReadVarint(NumberLimit, out ulong forward)
         && reader.TryReadWord(out ulong changedAt)
         && reader.TryReadVarint(NumberLimit, out ulong backward) && reader.TryReadVarint(NumberLimit, out ulong cut)
-            ? new CopyPlace((long)start, (long)forward, new TimeSpan((long)changedAt), (long)backward, (long)cut)
+            ? new CopyCursor((long)start, (long)forward, new TimeSpan((long)changedAt), (long)backward, (long)cut)
             : null;
 
     private sealed class PullFormat : BinaryFormat<Pull>
     {
-        protected override int SizeOfList(Pull value) => (value.Known.Count * ProgressBytes) + PlaceBytes;
+        protected override int SizeOfList(Pull value) => (value.Known.Count * ProgressBytes) + CopyCursorBytes;
 
         protected override void Write(ref WireWriter writer, Pull value)
         {
@@ -71,7 +71,7 @@ internal static class PullMethod
             writer.WriteBoolean(value.IsLeaving);
             WriteProgress(ref writer, value.Known);
             writer.WriteBoolean(value.NeedsNoLease);
-            WritePlace(ref writer, value.Place);
+            WriteCopyCursor(ref writer, value.CopyCursor);
         }
 
         protected override Pull? Read(ref WireReader reader) =>
@@ -81,7 +81,7 @@ internal static class PullMethod
                 ? new Pull((long)cursor, (int)offset, isInStep, isLeaving, known)
                 {
                     NeedsNoLease = reader.TryReadBoolean(out bool needsNoLease) && needsNoLease,
-                    Place = ReadPlace(ref reader),
+                    CopyCursor = ReadCopyCursor(ref reader),
                 }
                 : null;
     }
@@ -90,13 +90,13 @@ internal static class PullMethod
     {
         protected override int SizeOfList(Page value) =>
             value.Parts.Sum(static part => part.Size) + (value.Known.Count * ProgressBytes) + (value.Peers.Count * PeerBytes)
-            + (value.Evicted.Count * EvictedBytes) + PlaceBytes;
+            + (value.Evicted.Count * EvictedBytes) + CopyCursorBytes;
 
         protected override void Write(ref WireWriter writer, Page value)
         {
             writer.WriteVarint((ulong)value.Cursor);
             writer.WriteBoolean(value.IsComplete);
-            writer.WriteBoolean(value.IsLease);
+            writer.WriteBoolean(value.GrantsLease);
             writer.WriteBoolean(value.IsBehind);
             writer.WriteBoolean(value.HasStarted);
             WriteAge(ref writer, value.EvictedAge);
@@ -116,15 +116,15 @@ internal static class PullMethod
             }
 
             // Most pages end here, as those of 0.1.1752 do.
-            if (value.FindsAskerSlow || value.BytesLimit > 0)
+            if (value.FindsRequesterSlow || value.BytesLimit > 0)
             {
-                writer.WriteBoolean(value.FindsAskerSlow);
+                writer.WriteBoolean(value.FindsRequesterSlow);
             }
 
             if (value.BytesLimit > 0)
             {
                 WriteMemory(ref writer, value);
-                WritePlace(ref writer, value.Place);
+                WriteCopyCursor(ref writer, value.CopyCursor);
             }
         }
 
@@ -142,9 +142,9 @@ internal static class PullMethod
                     {
                         BytesLimit = (long)limit,
                         AbsenceAge = ToAge(absence),
-                        IsLinkThin = isLinkThin,
+                        IsLowBandwidth = isLinkThin,
                         Evicted = evicted,
-                        Place = ReadPlace(ref reader),
+                        CopyCursor = ReadCopyCursor(ref reader),
                     }
                     : null;
         }
@@ -157,7 +157,7 @@ internal static class PullMethod
         {
             writer.WriteVarint((ulong)value.BytesLimit);
             WriteAge(ref writer, value.AbsenceAge);
-            writer.WriteBoolean(value.IsLinkThin);
+            writer.WriteBoolean(value.IsLowBandwidth);
             writer.WriteVarint((ulong)value.Evicted.Count);
             foreach (EvictedPart evicted in value.Evicted)
             {
@@ -188,10 +188,10 @@ internal static class PullMethod
             && AreFinishedButForLast(parts)
                 ? new Page(parts, (long)cursor, isComplete)
                 {
-                    IsLease = isLease,
+                    GrantsLease = isLease,
                     IsBehind = isBehind,
                     HasStarted = hasStarted,
-                    FindsAskerSlow = reader.TryReadBoolean(out bool findsAskerSlow) && findsAskerSlow,
+                    FindsRequesterSlow = reader.TryReadBoolean(out bool findsAskerSlow) && findsAskerSlow,
                     Known = known,
                     Peers = peers,
                     EvictedAge = ToAge(evicted),

@@ -10,7 +10,7 @@ internal enum PullStep
 
     /// <summary>When no other peer is being copied. One copy runs at a time, so that each peer sends only what is still
     /// missing.</summary>
-    InTurn,
+    AsCopySource,
 
     /// <summary>When a caller needs it, or at the next tick. A peer that withholds its lease responds at once, so pulls
     /// would otherwise form a busy loop.</summary>

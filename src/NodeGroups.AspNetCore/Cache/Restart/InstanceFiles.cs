@@ -4,12 +4,12 @@ namespace NodeGroups.Caching;
 
 /// <summary>The lock files of the instances that save the distributed cache to disk: a folder lock that serializes
 /// startups and shutdowns, and one file that each instance holds while it runs.</summary>
-internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string folder, RestartDiagnostics diagnostics)
+internal sealed class InstanceFiles(NodeContext node, DiskTimeouts disk, string folder, RestartDiagnostics diagnostics)
 {
     private const string Ending = ".instance";
 
     private readonly TimeProvider _clock = node.Runtime.Platform.Clock;
-    private readonly string _turn = Path.Combine(folder, "turn");
+    private readonly string _folderLockPath = Path.Combine(folder, "turn");
     private IDisposable? _ownLock;
 
     /// <summary>Gets the path of this instance's file.</summary>
@@ -25,37 +25,37 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
     /// <param name="limit">The longest wait.</param>
     /// <param name="beforeAttempt">Can end the wait by an exception.</param>
     /// <exception cref="TimeoutException">Another instance keeps the lock, or the disk does not respond.</exception>
-    public async Task<IDisposable> TakeTurnAsync(TimeSpan limit, Action? beforeAttempt = null)
+    public async Task<IDisposable> LockFolderAsync(TimeSpan limit, Action? beforeAttempt = null)
     {
         long since = _clock.GetTimestamp();
         bool hasLogged = false;
         while (_clock.GetElapsedTime(since) < limit)
         {
             beforeAttempt?.Invoke();
-            if (await disk.UseAsync(_turn, files => files.TryLock(_turn)).ConfigureAwait(false) is { } held)
+            if (await disk.UseAsync(_folderLockPath, files => files.TryLock(_folderLockPath)).ConfigureAwait(false) is { } held)
             {
-                return new Turn(disk, held);
+                return new FolderLock(disk, held);
             }
 
-            if (!hasLogged && _clock.GetElapsedTime(since) >= BoundedDisk.Notice)
+            if (!hasLogged && _clock.GetElapsedTime(since) >= DiskTimeouts.LogDelay)
             {
                 hasLogged = true;
                 diagnostics.OnWait(
-                    $"another instance, which has locked {_turn} while it starts or shuts down",
+                    $"another instance, which has locked {_folderLockPath} while it starts or shuts down",
                     (int)limit.TotalSeconds);
             }
 
-            await Task.Delay(CacheLimits.Tick / 10, _clock).ConfigureAwait(false);
+            await Task.Delay(CacheLimits.TickInterval / 10, _clock).ConfigureAwait(false);
         }
 
-        throw new TimeoutException($"Another instance has kept {_turn} locked for {(int)limit.TotalSeconds} s, and may be frozen.");
+        throw new TimeoutException($"Another instance has kept {_folderLockPath} locked for {(int)limit.TotalSeconds} s, and may be frozen.");
     }
 
     /// <summary>Checks that file locks work, by taking the folder lock again while the caller holds it.</summary>
     /// <exception cref="IOException">The folder ignores locks.</exception>
-    public Task CheckLocksAsync() => disk.ChangeAsync(_turn, files =>
+    public Task CheckLocksAsync() => disk.ChangeAsync(_folderLockPath, files =>
     {
-        using IDisposable? second = files.TryLock(_turn);
+        using IDisposable? second = files.TryLock(_folderLockPath);
         if (second is not null)
         {
             throw new IOException(
@@ -101,7 +101,7 @@ internal sealed class InstanceFiles(NodeContext node, BoundedDisk disk, string f
     });
 
     /// <summary>The acquired lock of the cache's folder. Disposing releases it.</summary>
-    private sealed class Turn(BoundedDisk disk, IDisposable held) : IDisposable
+    private sealed class FolderLock(DiskTimeouts disk, IDisposable held) : IDisposable
     {
         public void Dispose() => disk.Release(held);
     }

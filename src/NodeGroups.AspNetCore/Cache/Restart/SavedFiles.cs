@@ -29,10 +29,10 @@ internal sealed class SavedFiles
         _seal = seeds.PathOfDecoy($"{label}-seal");
         Entries = seeds.PathOfDecoy(label);
         Folder = Path.Combine(seeds.Folder, label);
-        Disk = new BoundedDisk(node.Runtime.Platform, diagnostics);
+        Disk = new DiskTimeouts(node.Runtime.Platform, diagnostics);
     }
 
-    public BoundedDisk Disk { get; }
+    public DiskTimeouts Disk { get; }
 
     /// <summary>Gets the folder of the other files, which only instances with <c>KeepOnDiskFor</c> use.</summary>
     public string Folder { get; }
@@ -45,7 +45,7 @@ internal sealed class SavedFiles
 
     /// <summary>Gets the path of an empty file that tells the next startup that entries were saved, even if they are
     /// gone.</summary>
-    public string Receipt => Path.Combine(Folder, "saved");
+    public string SavedMarker => Path.Combine(Folder, "saved");
 
     /// <summary>Returns whether there are entries with a seal.</summary>
     public async Task<bool> AreSealedAsync() => (await ListAsync().ConfigureAwait(false)).Length == 2;
@@ -54,7 +54,7 @@ internal sealed class SavedFiles
     /// the seal.</summary>
     public Task SealAsync() => Disk.ChangeAsync(_seal, disk =>
     {
-        disk.Write(Receipt, [], offset: 0);
+        disk.Write(SavedMarker, [], offset: 0);
         disk.Write(Unfinished, [], offset: 0);
         disk.Move(Unfinished, _seal, s_longAgo);
     });
@@ -76,7 +76,7 @@ internal sealed class SavedFiles
         {
             return await ListAndDeleteAsync().ConfigureAwait(false);
         }
-        catch (Exception exception) when (BoundedDisk.IsProblem(exception) && _found.Length > 0)
+        catch (Exception exception) when (DiskTimeouts.IsProblem(exception) && _found.Length > 0)
         {
             throw new IOException(
                 $"The distributed cache cannot delete {string.Join(" and ", _found)}, "
@@ -84,7 +84,7 @@ internal sealed class SavedFiles
                     + $"the same user. {exception.Message}",
                 exception);
         }
-        catch (Exception exception) when (BoundedDisk.IsProblem(exception))
+        catch (Exception exception) when (DiskTimeouts.IsProblem(exception))
         {
             _diagnostics.OnNotSearched(_seedsFolder, exception.Message);
             _node.Loops.Start("deleting the saved entries of the distributed cache", DiscardLaterAsync, _node.Runtime.Stopped);
@@ -116,7 +116,7 @@ internal sealed class SavedFiles
     {
         while (true)
         {
-            await Task.Delay(BoundedDisk.Notice, _node.Runtime.Platform.Clock, _node.Runtime.Stopped).ConfigureAwait(false);
+            await Task.Delay(DiskTimeouts.LogDelay, _node.Runtime.Platform.Clock, _node.Runtime.Stopped).ConfigureAwait(false);
             try
             {
                 if (await ListAndDeleteAsync().ConfigureAwait(false))
@@ -126,7 +126,7 @@ internal sealed class SavedFiles
 
                 return;
             }
-            catch (Exception exception) when (BoundedDisk.IsProblem(exception))
+            catch (Exception exception) when (DiskTimeouts.IsProblem(exception))
             {
                 // The first failure is in the log.
             }

@@ -34,18 +34,18 @@ internal sealed class GroupDelivery(GroupScope group)
     public void Configure(GroupGossipOptions options) => _order = options.Order;
 
     /// <summary>Records that rumors have arrived which are all new or all known.</summary>
-    public WindowMark Mark(OriginLog log, in RumorSlice rumors, MonotonicTime now)
+    public WindowResult Record(OriginLog log, in RumorSlice rumors, MonotonicTime now)
     {
         ulong top = log.Window.Top;
         _lost.Clear();
-        WindowMark mark = log.Window.Mark(rumors.Sequence, rumors.Count, _lost);
+        WindowResult result = log.Window.Record(rumors.Sequence, rumors.Count, _lost);
         ReportLost(log);
-        if (mark == WindowMark.New && rumors.Sequence > top + 1)
+        if (result == WindowResult.New && rumors.Sequence > top + 1)
         {
             AddGap(log, rumors.Sequence - 1, now);
         }
 
-        return mark;
+        return result;
     }
 
     /// <summary>Delivers new rumors and those that have waited for them, or buffers them until earlier rumors
@@ -60,11 +60,11 @@ internal sealed class GroupDelivery(GroupScope group)
         }
 
         // Calls that spread by gossip are delivered at once, because their handlers run concurrently anyway.
-        bool isOrdered = _order == MessageOrder.Publisher && LargeKind.Base(kind) == RumorKind.Message
+        bool isOrdered = _order == MessageOrder.Publisher && LargeKind.PayloadKindOf(kind) == RumorKind.Message
             && kind != RumorKind.Invocation;
-        if (isOrdered && (isLarge || log.Order is not null || rumors.Last > log.Window.Floor))
+        if (isOrdered && (isLarge || log.Order is not null || rumors.Last > log.Window.Watermark))
         {
-            OrderOf(log).Add(rumors, log.Window.Floor);
+            OrderOf(log).Add(rumors, log.Window.Watermark);
             return;
         }
 
@@ -77,7 +77,7 @@ internal sealed class GroupDelivery(GroupScope group)
             group.Effects.Deliver(log, rumors);
         }
 
-        log.Order?.Release(log.Window.Floor);
+        log.Order?.Release(log.Window.Watermark);
     }
 
     /// <summary>Reports a new rumor as lost, because this node refuses it. Later rumors must not wait for it.</summary>
@@ -85,20 +85,20 @@ internal sealed class GroupDelivery(GroupScope group)
     {
         group.Effects.Drop();
         group.Effects.Lose(log.Origin, new SequenceRange(sequence, sequence));
-        log.Order?.Release(log.Window.Floor);
+        log.Order?.Release(log.Window.Watermark);
     }
 
-    /// <inheritdoc cref="OriginOrder.EndTransfer"/>
+    /// <inheritdoc cref="ReorderBuffer.EndTransfer"/>
     public void EndTransfer(RumorMessage description, RumorMessage? whole) =>
         group.Store.FindOrigin(description.Origin)?.Order?.EndTransfer(description, whole);
 
     /// <summary>Abandons the missing rumors up to a number, and delivers what has waited for them.</summary>
-    public void GiveUp(OriginLog log, ulong floor)
+    public void Abandon(OriginLog log, ulong watermark)
     {
         _lost.Clear();
-        log.Window.RaiseFloor(floor, _lost);
+        log.Window.RaiseWatermark(watermark, _lost);
         ReportLost(log);
-        log.Order?.Release(log.Window.Floor);
+        log.Order?.Release(log.Window.Watermark);
     }
 
     /// <summary>Records that rumors up to a number exist, so that those which do not arrive are abandoned.</summary>
@@ -110,7 +110,7 @@ internal sealed class GroupDelivery(GroupScope group)
             _sweepAt = Math.Max(FewGaps, 2 * _gaps.Count);
         }
 
-        if (last > Math.Max(log.Window.Floor, log.GapsUpTo))
+        if (last > Math.Max(log.Window.Watermark, log.GapsUpTo))
         {
             _gaps.Enqueue(new Gap(log, last, now));
             log.GapsUpTo = last;
@@ -120,7 +120,7 @@ internal sealed class GroupDelivery(GroupScope group)
 
     /// <summary>Abandons the oldest gaps while too much waits.</summary>
     /// <returns>A large payload that must be abandoned, too; null if there is none.</returns>
-    public RumorId? MakeRoom()
+    public RumorId? EnforceWaitingLimit()
     {
         if (!Waiting.IsOverLimit)
         {
@@ -131,7 +131,7 @@ internal sealed class GroupDelivery(GroupScope group)
         {
             while (Waiting.IsOverLimit && gap.IsOpen && gap.Log.Order?.FirstBehindGap is { } first)
             {
-                GiveUp(gap.Log, first - 1);
+                Abandon(gap.Log, first - 1);
             }
         }
 
@@ -147,8 +147,8 @@ internal sealed class GroupDelivery(GroupScope group)
         while (_gaps.TryPeek(out Gap oldest) && (!oldest.IsOpen || Next <= now))
         {
             _gaps.Dequeue();
-            bool mayBeKept = oldest.IsOpen && oldest.Round < QueuedStreams.Patience;
-            GiveUp(oldest.Log, mayBeKept ? Math.Min(oldest.Last, group.FindDispensable(oldest.Log, now)) : oldest.Last);
+            bool mayBeKept = oldest.IsOpen && oldest.Round < OriginLag.TimeoutFactor;
+            Abandon(oldest.Log, mayBeKept ? Math.Min(oldest.Last, group.FindAbandonLimit(oldest.Log, now)) : oldest.Last);
             if (oldest.IsOpen)
             {
                 _gaps.Enqueue(oldest with { Since = now, Round = oldest.Round + 1 });
@@ -164,14 +164,14 @@ internal sealed class GroupDelivery(GroupScope group)
         {
             if (gap.Log.Order?.FirstBehindGap is not null)
             {
-                GiveUp(gap.Log, Math.Min(gap.Last, gap.Log.Window.Top));
+                Abandon(gap.Log, Math.Min(gap.Last, gap.Log.Window.Top));
             }
 
             gap.Log.GapsUpTo = 0;
         }
     }
 
-    private OriginOrder OrderOf(OriginLog log) => log.Order ??= new OriginOrder(group, log, Waiting);
+    private ReorderBuffer OrderOf(OriginLog log) => log.Order ??= new ReorderBuffer(group, log, Waiting);
 
     /// <summary>Reports each lost range in sequence with the rumors that have waited.</summary>
     private void ReportLost(OriginLog log)
@@ -187,6 +187,6 @@ internal sealed class GroupDelivery(GroupScope group)
     /// far.</summary>
     private readonly record struct Gap(OriginLog Log, ulong Last, MonotonicTime Since, int Round = 1)
     {
-        public bool IsOpen => Last > Log.Window.Floor;
+        public bool IsOpen => Last > Log.Window.Watermark;
     }
 }

@@ -8,8 +8,8 @@ namespace NodeGroups.Gossip;
 /// <em>silent</em>, and can lose rumors. A full link looks the same, so the timeout is short only with evidence against
 /// a full link. This is rule 5 of docs/internals/flow-control.md.</remarks>
 /// <param name="group">The group.</param>
-/// <param name="isOwing">Returns whether a member is awaited and has unacknowledged rumors.</param>
-internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
+/// <param name="hasUnacked">Returns whether a member is awaited and has unacknowledged rumors.</param>
+internal sealed class SilentMembers(GroupScope group, Predicate<int> hasUnacked)
 {
     /// <summary>The time that the largest frame of a stream takes at 1 Mbit/s.</summary>
     private static readonly TimeSpan s_frameTime = TimeSpan.FromSeconds(0.55);
@@ -32,15 +32,15 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
     private GossipMembers Members => group.Peers.Members;
 
     /// <summary>Returns how long a member with unacknowledged rumors has sent nothing.</summary>
-    public TimeSpan FindQuiet(int member, MemberWindow window, MonotonicTime now) =>
-        now - MonotonicTime.Max(window.AdvancedAt, group.Node.Heard.FindLast(Members[member].Id));
+    public TimeSpan FindQuietDuration(int member, MemberWindow window, MonotonicTime now) =>
+        now - MonotonicTime.Max(window.AdvancedAt, group.Node.RecentSenders.FindLast(Members[member].Id));
 
     public int CountLate(MonotonicTime now)
     {
         int late = 0;
         for (int member = 0; member < Members.Count; member++)
         {
-            if (isOwing(member) && Members.StreamOf(member).Window is { } window
+            if (hasUnacked(member) && Members.StreamOf(member).Window is { } window
                 && (!window.IsFast || now - window.AdvancedAt >= MemberWindow.QueueDelay))
             {
                 late++;
@@ -56,8 +56,8 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
         MemberWindow? first = null;
         for (int member = 0; member < Members.Count; member++)
         {
-            if (!isOwing(member) || Members.StreamOf(member).Window is not { } window
-                || FindQuiet(member, window, now) < MemberWindow.QueueDelay + s_frameTime)
+            if (!hasUnacked(member) || Members.StreamOf(member).Window is not { } window
+                || FindQuietDuration(member, window, now) < MemberWindow.QueueDelay + s_frameTime)
             {
                 continue;
             }
@@ -74,26 +74,26 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
     /// <summary>Returns whether to stop waiting for a member that has unacknowledged rumors.</summary>
     public bool CheckSilence(int member, MemberWindow window, int late, MonotonicTime now)
     {
-        ref StreamPeer peer = ref Members.StreamOf(member);
+        ref MemberFlowState peer = ref Members.StreamOf(member);
         TimeSpan standstill = now - window.AdvancedAt;
 
         // Version 0.1.0 sends no acknowledgements. It reveals itself by replying to a query that was sent after the
         // request.
-        peer.MissesRequests |= !peer.CanConfirm && standstill >= s_suspectTimeout / 2
-            && group.Node.Repairs.TestWay(Members[member], group.Peers.Group, now);
+        peer.MissesRequests |= !peer.CanAck && standstill >= s_suspectTimeout / 2
+            && group.Node.Repairs.TestRoute(Members[member], group.Peers.Group, now);
 
         // Members that are late together may share a full link. Skipping them would put the rest of the stream into its
         // queue.
-        TimeSpan quiet = FindQuiet(member, window, now);
+        TimeSpan quiet = FindQuietDuration(member, window, now);
         bool isQueued = late > 1 && group.Node.Membership.IsSilenceExplained(Members[member].Id, quiet);
-        TimeSpan longestWait = isQueued ? QueuedStreams.Patience * MemberWindow.LongestWait : MemberWindow.LongestWait;
+        TimeSpan longestWait = isQueued ? OriginLag.TimeoutFactor * MemberWindow.AckTimeout : MemberWindow.AckTimeout;
         bool hasTimedOut = (!isQueued && quiet >= FindTimeout(member, window, FindShortestTimeout(late), now))
             || standstill >= (peer.MissesRequests ? s_suspectTimeout : longestWait);
 
         // A member withholds acknowledgements on purpose while too much waits behind large payloads. This excuses only
         // a member that still sends something. Otherwise each new payload would renew the wait for a broken link.
         NodeId id = Members[member].Id;
-        return hasTimedOut && !(group.Node.Heard.Contains(id, s_unknownRateTimeout, now) && group.Node.Payloads.IsAwaiting(id, now));
+        return hasTimedOut && !(group.Node.RecentSenders.Contains(id, s_unknownRateTimeout, now) && group.Node.Payloads.IsAwaiting(id, now));
     }
 
     /// <summary>Returns how long a fast member may be quiet. Members that are late together may share a link, on which
@@ -118,7 +118,7 @@ internal sealed class SilentMembers(GroupScope group, Predicate<int> isOwing)
         // Behind a broken link, a member is slow and never suspected, because others reach it.
         NodeId id = Members[member].Id;
         bool isMissed = Members.IsSuspected(member)
-            || (group.Node.Membership.IsSlow(id) && !group.Node.Heard.Contains(id, s_unknownRateTimeout, now));
+            || (group.Node.Membership.IsSlow(id) && !group.Node.RecentSenders.Contains(id, s_unknownRateTimeout, now));
         return isMissed ? TimeSpan.Max(shortest, window.IsCongested ? s_stallTimeout : s_suspectTimeout) : s_unknownRateTimeout;
     }
 }

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Checks periodically whether a stream that <see cref="Saturation"/> has moved to two trees (lanes), and
+/// <summary>Checks periodically whether a stream that <see cref="SaturationDetector"/> has moved to two trees (lanes), and
 /// that never waits there, could return to its usual route.</summary>
 /// <remarks>
 /// The rate of the usual route is measured only while the stream takes that route. If two pauses of the members make
@@ -22,7 +22,7 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
 
     /// <summary>A stream stays saturated down to half of the measured rate. If a probe was published more slowly, the
     /// stream has paused, and its queue may have drained.</summary>
-    private const double SlowestPace = 0.5;
+    private const double SlowestRateFraction = 0.5;
 
     private static readonly TimeSpan s_firstInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_longestInterval = TimeSpan.FromSeconds(80);
@@ -71,7 +71,7 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
         }
 
         TimeSpan expected = TimeSpan.FromSeconds(_sent / usualRate);
-        _end = now - _startedAt <= expected / SlowestPace ? total : null;
+        _end = now - _startedAt <= expected / SlowestRateFraction ? total : null;
         _allowedDelay = AllowedDelay * expected;
         IsSending = false;
         return true;
@@ -83,7 +83,7 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
 
     /// <summary>Returns whether the probe's acknowledgements show that the usual route has spare capacity.</summary>
     /// <param name="delay">The time beyond a round trip in which half of the members have acknowledged it.</param>
-    public bool ShowsRoom(TimeSpan delay) => delay <= _allowedDelay;
+    public bool ShowsSpareCapacity(TimeSpan delay) => delay <= _allowedDelay;
 
     private void StartIfDue(MonotonicTime now)
     {

@@ -78,15 +78,15 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
     }
 
     /// <summary>Writes the low watermarks of all origins. An oldest number of 0 marks a forgotten origin.</summary>
-    public Floors WriteFloors()
+    public Watermarks WriteWatermarks()
     {
         List<DigestEntry> entries = [];
         int words = 0;
         bool hasAll = _store.Origins.Where(static log => log.Window.Top > 0).All(log => TryAdd(entries, log, ref words));
-        entries.InsertRange(0, _store.FormerFloors.FindShared(scope.Node.Membership.IsPresent)
+        entries.InsertRange(0, _store.ForgottenOrigins.FindShared(scope.Node.Membership.IsPresent)
             .Select(static former => new DigestEntry(former.Key, 0, former.Value, []))
             .Take(ProtocolLimits.EntriesPerDigest - entries.Count));
-        return new Floors(scope.Peers.Group, hasAll && _store.AreStartsKnown, entries)
+        return new Watermarks(scope.Peers.Group, hasAll && _store.AreStartsKnown, entries)
         {
             Members = scope.Peers.View.Members.Count,
         };
@@ -121,7 +121,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
 
             if (entry.Origin != scope.Peers.Self && FindLog(entry, now) is { } log)
             {
-                _store.FixStart(log, TopOf(entry) + 1);
+                _store.DecideStart(log, TopOf(entry) + 1);
                 FindGone(from, entry, log, now, ref budget);
                 FindMissing(from, entry, log, now, ref budget);
             }
@@ -131,7 +131,7 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
                 continue;
             }
 
-            bool lacksGone = entry.Floor < known.Window.Floor && (known.RetainedCount == 0 || entry.Floor + 1 < known.Oldest);
+            bool lacksGone = entry.Floor < known.Window.Watermark && (known.RetainedCount == 0 || entry.Floor + 1 < known.Oldest);
             if (lacksGone)
             {
                 _lacking.Add(entry.Origin);
@@ -145,14 +145,14 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
 
     /// <summary>On a joining node, remembers the last sequence numbers of origins that have left and have no retained
     /// rumors. They need no log.</summary>
-    public void RememberFormer(Floors floors)
+    public void RememberFormer(Watermarks watermarks)
     {
-        foreach (DigestEntry entry in floors.Entries)
+        foreach (DigestEntry entry in watermarks.Entries)
         {
             if (_store.FindOrigin(entry.Origin) is null && entry.Floor <= long.MaxValue
                 && (entry.Oldest == 0 || IsFormer(entry)))
             {
-                _store.AddFormer(entry.Origin, TopOf(entry));
+                _store.AddForgotten(entry.Origin, TopOf(entry));
             }
         }
     }
@@ -170,10 +170,10 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         ulong[] above = log.Window.CopyAbove(ProtocolLimits.WordsPerDigestEntry);
         words += above.Length;
         entries.Add(new DigestEntry(
-            log.Origin, retainsMore ? top + 1 - GossipSettings.UsualWindowSize : oldest, log.Window.Floor, above));
+            log.Origin, retainsMore ? top + 1 - GossipSettings.UsualWindowSize : oldest, log.Window.Watermark, above));
         if (retainsMore)
         {
-            entries.Add(new DigestEntry(log.Origin, oldest, log.Window.Floor, []));
+            entries.Add(new DigestEntry(log.Origin, oldest, log.Window.Watermark, []));
         }
 
         return true;
@@ -212,27 +212,27 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         return false;
     }
 
-    private static bool IsOnlyFloor(DigestEntry entry) => entry.Oldest > TopOf(entry);
+    private static bool IsOnlyWatermark(DigestEntry entry) => entry.Oldest > TopOf(entry);
 
     /// <summary>Returns whether an origin left before this node joined, and the entry offers none of its
     /// rumors.</summary>
     private bool IsFormer(DigestEntry entry) =>
-        IsOnlyFloor(entry) && !scope.Peers.View.Contains(entry.Origin) && !_store.CountsLossesOf(entry.Origin);
+        IsOnlyWatermark(entry) && !scope.Peers.View.Contains(entry.Origin) && !_store.CountsLossesOf(entry.Origin);
 
     /// <summary>Finds or adds the log of an entry's origin; null if it needs none, or the table is full.</summary>
     private OriginLog? FindLog(DigestEntry entry, MonotonicTime now)
     {
         if (_store.FindOrigin(entry.Origin) is { } log)
         {
-            return IsOnlyFloor(entry) ? log : _store.GetOrigin(entry.Origin, now);
+            return IsOnlyWatermark(entry) ? log : _store.GetOrigin(entry.Origin, now);
         }
 
-        if (_store.FormerFloors.Of(entry.Origin) == 0 && IsFormer(entry))
+        if (_store.ForgottenOrigins.WatermarkOf(entry.Origin) == 0 && IsFormer(entry))
         {
-            _store.AddFormer(entry.Origin, TopOf(entry));
+            _store.AddForgotten(entry.Origin, TopOf(entry));
         }
 
-        return TopOf(entry) > _store.FormerFloors.Of(entry.Origin) ? _store.GetOrigin(entry.Origin, now) : null;
+        return TopOf(entry) > _store.ForgottenOrigins.WatermarkOf(entry.Origin) ? _store.GetOrigin(entry.Origin, now) : null;
     }
 
     /// <summary>Abandons the missing rumors that peers have evicted.</summary>
@@ -250,20 +250,20 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         }
 
         // For history, one peer's report is enough: its delivery is not guaranteed, and later rumors wait for it.
-        delivery.GiveUp(log, Math.Min(gone, log.History));
-        if (scope.FindDispensable(log, now) is var dispensable && dispensable < gone)
+        delivery.Abandon(log, Math.Min(gone, log.History));
+        if (scope.FindAbandonLimit(log, now) is var dispensable && dispensable < gone)
         {
-            RequestFromOrigin(log, after: Math.Max(log.Window.Floor, dispensable), last: gone, now, ref budget);
+            RequestFromOrigin(log, after: Math.Max(log.Window.Watermark, dispensable), last: gone, now, ref budget);
             gone = dispensable;
         }
 
-        if (gone > log.Window.Floor)
+        if (gone > log.Window.Watermark)
         {
-            ulong floor = log.Window.Floor;
+            ulong watermark = log.Window.Watermark;
             log.Highest = Math.Max(log.Highest, gone);
-            delivery.GiveUp(log, log.RecordGone(gone));
-            (FoundMissing, FoundLost) = (true, FoundLost || log.Window.Floor > floor);
-            FoundExpired |= IsOnlyFloor(entry);
+            delivery.Abandon(log, log.RecordGone(gone));
+            (FoundMissing, FoundLost) = (true, FoundLost || log.Window.Watermark > watermark);
+            FoundExpired |= IsOnlyWatermark(entry);
         }
     }
 
@@ -280,12 +280,12 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
 
     private void FindMissing(NodeId from, DigestEntry entry, OriginLog log, MonotonicTime now, ref int budget)
     {
-        ulong top = Math.Min(TopOf(entry), log.Window.Floor + (ulong)scope.Settings.TrackedRumors);
+        ulong top = Math.Min(TopOf(entry), log.Window.Watermark + (ulong)scope.Settings.TrackedRumors);
 
         // Start the timeout, so that these rumors count as lost even if no peer sends them and too few report them as
         // gone.
         delivery.AddGap(log, top, now);
-        for (ulong s = Math.Max(log.Window.Floor + 1, entry.Oldest); s <= top && budget > 0; s++)
+        for (ulong s = Math.Max(log.Window.Watermark + 1, entry.Oldest); s <= top && budget > 0; s++)
         {
             if (log.Window.Knows(s) || !Has(entry, s))
             {

@@ -14,7 +14,7 @@ internal sealed class GroupRepair
     private const ulong FirstGapLimit = 64;
 
     /// <summary>The number of members that get the last rumors of a node that leaves; some may leave, too.</summary>
-    private const int Heirs = 3;
+    private const int Successors = 3;
 
     private readonly GroupScope _group;
     private readonly GossipSettings _settings;
@@ -26,10 +26,10 @@ internal sealed class GroupRepair
     private readonly DigestExchange _exchange;
     private readonly RepairPartners _partners;
     private readonly MissingRequests _requests;
-    private readonly FloorQueries _floors;
+    private readonly WatermarkQueries _watermarks;
     private readonly GroupWitnesses _witnesses;
     private readonly RepairCopies _copies = new();
-    private readonly List<RunPart> _answer = [];
+    private readonly List<RunPart> _reply = [];
     private (NodeId Origin, ulong Sequence) _latest;
     private MonotonicTime _budgetEnd;
     private long _bytesSent;
@@ -55,7 +55,7 @@ internal sealed class GroupRepair
         _exchange = new DigestExchange(group, Missing, delivery);
         _partners = new RepairPartners(_peers, group.Node, random.Split("partners"));
         Missing.Gate = _requests = new MissingRequests(group, Missing, delivery);
-        _floors = new FloorQueries(group, new RepairPartners(_peers, group.Node, random.Split("floors")));
+        _watermarks = new WatermarkQueries(group, new RepairPartners(_peers, group.Node, random.Split("floors")));
         _witnesses = new GroupWitnesses(group, _exchange);
     }
 
@@ -63,7 +63,7 @@ internal sealed class GroupRepair
     public MissingRumors Missing { get; }
 
     /// <summary>Gets when <see cref="Advance"/> is due.</summary>
-    public MonotonicTime Next => MonotonicTime.Min(MonotonicTime.Min(_schedule.Next, Missing.Next), _floors.Next);
+    public MonotonicTime Next => MonotonicTime.Min(MonotonicTime.Min(_schedule.Next, Missing.Next), _watermarks.Next);
 
     private RumorId Latest => new(_peers.Group, _latest.Origin, _latest.Sequence);
 
@@ -75,7 +75,7 @@ internal sealed class GroupRepair
     public void OnViewChanged(GroupViewChange change, bool isFirst, bool isIntroduced, MonotonicTime now)
     {
         _hasCompared &= !isFirst;
-        _floors.OnViewChanged(change, now);
+        _watermarks.OnViewChanged(change, now);
         _witnesses.OnViewChanged(change, isFirst, now);
         if (!_peers.HasOthers)
         {
@@ -94,12 +94,12 @@ internal sealed class GroupRepair
 
         if (isIntroduced && (isFirst || change.Joined.Count + change.Left.Count + change.Failed.Count > 0))
         {
-            _floors.Start(now);
+            _watermarks.Start(now);
         }
 
         // These guesses only save time. The witnesses find what they overlook.
         bool hasRefuted = HasRefuted(isFirst);
-        if (IsAfterCut(change.Joined.Count, now) || hasRefuted || (isIntroduced && !_hasCompared))
+        if (IsAfterPartition(change.Joined.Count, now) || hasRefuted || (isIntroduced && !_hasCompared))
         {
             _hasCompared = true;
             CompareSoon(now);
@@ -121,7 +121,7 @@ internal sealed class GroupRepair
 
         if (_peers.HasOthers)
         {
-            _floors.Start(now);
+            _watermarks.Start(now);
         }
     }
 
@@ -135,8 +135,8 @@ internal sealed class GroupRepair
         }
 
         log.HasSentRumor = true;
-        _store.FixStart(log, sequence);
-        if (Math.Min(log.History, sequence - 1) > log.Window.Floor && _peers.IsMember
+        _store.DecideStart(log, sequence);
+        if (Math.Min(log.History, sequence - 1) > log.Window.Watermark && _peers.IsMember
             && _peers.Find(from) is >= 0 and int member)
         {
             SendDigest(member);
@@ -148,7 +148,7 @@ internal sealed class GroupRepair
     public void RequestGap(OriginLog log, ulong top, ulong sequence, NodeId from, MonotonicTime now)
     {
         ulong limit = Math.Min(sequence, top == 0 ? FirstGapLimit : GapLimit);
-        for (ulong gap = Math.Max(Math.Max(top, log.Window.Floor) + 1, sequence - limit); gap < sequence; gap++)
+        for (ulong gap = Math.Max(Math.Max(top, log.Window.Watermark) + 1, sequence - limit); gap < sequence; gap++)
         {
             Missing.Add(log.Origin, gap, from, now, isHistory: gap <= log.History);
         }
@@ -172,7 +172,7 @@ internal sealed class GroupRepair
         {
             bool isBroadcast = hasRoute && route.Strategy == PlannedStrategy.Broadcast && _counters.MessageLoss == 0;
             bool isRelayed = route.IsRelayed || LargeKind.IsLarge(rumors.Run.Kind);
-            RumorPath path = !isBroadcast ? RumorPath.Uncertain : isRelayed ? RumorPath.Relayed : RumorPath.Direct;
+            RouteReliability path = !isBroadcast ? RouteReliability.Uncertain : isRelayed ? RouteReliability.Relayed : RouteReliability.Direct;
             _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld, path);
         }
         else
@@ -193,9 +193,9 @@ internal sealed class GroupRepair
     /// <summary>Sends due requests, and compares digests if a round is due.</summary>
     public void Advance(MonotonicTime now)
     {
-        if (_floors.Next <= now)
+        if (_watermarks.Next <= now)
         {
-            _floors.Ask(now);
+            _watermarks.Query(now);
         }
 
         if (Missing.Next <= now)
@@ -219,7 +219,7 @@ internal sealed class GroupRepair
         if (control.Kind is GossipMessageKind.Request or GossipMessageKind.Graft)
         {
             if (_peers.Find(from) is >= 0 and int index && _store.Find(control.Origin, control.Sequence) is { } stored
-                && _copies.TryAnswerStrategy(stored, from, now))
+                && _copies.TryReplyToStrategy(stored, from, now))
             {
                 _effects.Send(index, stored, isRepair: true, now);
             }
@@ -247,20 +247,20 @@ internal sealed class GroupRepair
 
     /// <summary>Sends the low watermarks of all origins. A joining node requests them before it is in the
     /// view.</summary>
-    public void SendFloors(in Peer to) => _effects.Send(to, _exchange.WriteFloors());
+    public void SendWatermarks(in Peer to) => _effects.Send(to, _exchange.WriteWatermarks());
 
     /// <summary>Compares a member's low watermarks with what this node has had.</summary>
-    public void Receive(int from, Floors floors, MonotonicTime now)
+    public void Receive(int from, Watermarks watermarks, MonotonicTime now)
     {
-        _peers.Members.StreamOf(from).HasSentFloors = true;
+        _peers.Members.StreamOf(from).HasSentWatermarks = true;
         if (!_store.AreStartsKnown)
         {
-            _exchange.RememberFormer(floors);
+            _exchange.RememberFormer(watermarks);
         }
 
-        Compare(from, floors.Entries, isOffer: false, now);
-        _floors.OnAnswer(_peers.Members[from].Id, floors);
-        _witnesses.OnAnswer(_peers.Members[from].Id, floors, now);
+        Compare(from, watermarks.Entries, isOffer: false, now);
+        _watermarks.OnReply(_peers.Members[from].Id, watermarks);
+        _witnesses.OnReply(_peers.Members[from].Id, watermarks, now);
     }
 
     /// <summary>Sends the requested rumors that are retained, up to a number of bytes in each interval, and a digest if
@@ -279,17 +279,17 @@ internal sealed class GroupRepair
         for (int i = 0; i < count && _bytesSent < BytesPerInterval; i++)
         {
             if (_store.Find(pull.Origin, pull.Sequences[i]) is { } stored
-                && _copies.TryAnswerPull(stored, _peers.Members[from].Id, now))
+                && _copies.TryReplyToPull(stored, _peers.Members[from].Id, now))
             {
                 _bytesSent += stored.Bytes;
-                _answer.Add(stored);
+                _reply.Add(stored);
             }
         }
 
-        _effects.SendRepair(from, _answer, now);
-        _answer.Clear();
+        _effects.SendRepair(from, _reply, now);
+        _reply.Clear();
         if (_store.FindOrigin(pull.Origin) is { } log
-            && pull.Sequences.Any(one => one <= log.Window.Floor && (log.RetainedCount == 0 || one < log.Oldest)))
+            && pull.Sequences.Any(one => one <= log.Window.Watermark && (log.RetainedCount == 0 || one < log.Oldest)))
         {
             _effects.Send(from, _exchange.Write(log));
         }
@@ -322,16 +322,16 @@ internal sealed class GroupRepair
         {
             if (own.Find(sequence) is { Run.IsSent: false } rumor)
             {
-                _answer.Add(rumor);
+                _reply.Add(rumor);
             }
         }
 
-        if (_answer.Count > 0)
+        if (_reply.Count > 0)
         {
-            _partners.DrawSeveral(Heirs).ForEach(heir => _effects.SendRepair(heir, _answer, now));
+            _partners.DrawSeveral(Successors).ForEach(successor => _effects.SendRepair(successor, _reply, now));
         }
 
-        _answer.Clear();
+        _reply.Clear();
         _witnesses.HandOver(own, now);
     }
 
@@ -340,7 +340,7 @@ internal sealed class GroupRepair
     {
         Missing.Clear();
         _schedule.Stop();
-        _floors.Stop();
+        _watermarks.Stop();
         _witnesses.Stop();
         _latest = default;
     }
@@ -369,7 +369,7 @@ internal sealed class GroupRepair
         _refutations = _counters.Refutations;
         if (isNew)
         {
-            _witnesses.OnCutOff();
+            _witnesses.OnPartitioned();
         }
 
         return isNew;
@@ -403,7 +403,7 @@ internal sealed class GroupRepair
     /// <summary>Returns whether half of the members joined within a short time. Then a partition has ended or two
     /// clusters have merged, and each side may lack the other's rumors. A single joining node starts its own
     /// comparison.</summary>
-    private bool IsAfterCut(int joined, MonotonicTime now)
+    private bool IsAfterPartition(int joined, MonotonicTime now)
     {
         if (now >= _joinedUntil)
         {

@@ -9,9 +9,9 @@ namespace NodeGroups.Gossip;
 internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
 {
     private readonly Witness[] _witnesses =
-        [.. Enumerable.Range(0, WitnessFloors.Count).Select(ring => new Witness(group, exchange, ring))];
+        [.. Enumerable.Range(0, WitnessWatermarks.Count).Select(ring => new Witness(group, exchange, ring))];
 
-    private readonly CutWarnings _warnings = new(group);
+    private readonly PartitionWarnings _warnings = new(group);
     private bool _hasViewChanged;
     private bool _mayDiffer;
     private double _stored;
@@ -25,8 +25,8 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
         _warnings.OnViewChanged(change, isFirst, now);
     }
 
-    /// <inheritdoc cref="Witness.OnCutOff"/>
-    public void OnCutOff() => Array.ForEach(_witnesses, static witness => witness.OnCutOff());
+    /// <inheritdoc cref="Witness.OnPartitioned"/>
+    public void OnPartitioned() => Array.ForEach(_witnesses, static witness => witness.OnPartitioned());
 
     /// <summary>Records the entries of a member that have just been compared.</summary>
     public void OnCompared(NodeId from, IReadOnlyList<DigestEntry> entries)
@@ -37,12 +37,12 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
         {
             // The witnesses may have lost the same rumors. If each node waited for its check, a large group would take
             // minutes.
-            Array.ForEach(_witnesses, static witness => witness.SendFloors());
+            Array.ForEach(_witnesses, static witness => witness.SendWatermarks());
         }
     }
 
     /// <summary>Records a member's low watermarks, after <see cref="OnCompared"/>.</summary>
-    public void OnAnswer(NodeId from, Floors floors, MonotonicTime now) => Find(from)?.OnAnswer(floors, now);
+    public void OnReply(NodeId from, Watermarks watermarks, MonotonicTime now) => Find(from)?.OnReply(watermarks, now);
 
     /// <summary>Checks that the witnesses reply, and have shown the watermarks that this node had at the last
     /// check.</summary>
@@ -56,7 +56,7 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
 
         if (_hasViewChanged || _mayDiffer || _stored < group.Store.Stored)
         {
-            CompareFloors();
+            CompareWatermarks();
         }
 
         _hasViewChanged = false;
@@ -81,7 +81,7 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
     private Witness? Find(NodeId peer) =>
         _witnesses[0].Peer.Id == peer ? _witnesses[0] : _witnesses[1].Peer.Id == peer ? _witnesses[1] : null;
 
-    private void CompareFloors()
+    private void CompareWatermarks()
     {
         bool isActive = _stored < group.Store.Stored;
         _stored = group.Store.Stored;
@@ -91,16 +91,16 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
         {
             // New rumors start rounds, which repair the retained rumors. Watermarks would only burden a witness that
             // lags.
-            ulong owed = isActive && log.RetainedCount > 0
-                ? Math.Min(log.CheckedFloor, log.Oldest - 1)
-                : log.CheckedFloor;
+            ulong required = isActive && log.RetainedCount > 0
+                ? Math.Min(log.CheckedWatermark, log.Oldest - 1)
+                : log.CheckedWatermark;
             foreach (Witness witness in _witnesses)
             {
-                witness.IsBehind |= witness.Lacks(log, owed);
+                witness.IsBehind |= witness.Lacks(log, required);
                 _mayDiffer |= witness.Lacks(log, Math.Max(log.Window.Top, log.GapsUpTo));
             }
 
-            log.CheckedFloor = log.Window.Floor;
+            log.CheckedWatermark = log.Window.Watermark;
         }
     }
 
@@ -109,9 +109,9 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
     private MonotonicTime UseSubstitute(PeerLinks links, MonotonicTime now)
     {
         Member[] others = [.. group.Peers.View.Members.Where(member => member.Id != group.Peers.Self)];
-        Member latest = others.MaxBy(member => links.AnsweredAt(member.Id))!;
-        MonotonicTime answeredAt = links.AnsweredAt(latest.Id);
-        if (answeredAt == default || links.HasMissedLately(latest.Id))
+        Member latest = others.MaxBy(member => links.RepliedAt(member.Id))!;
+        MonotonicTime repliedAt = links.RepliedAt(latest.Id);
+        if (repliedAt == default || links.HasMissedRecently(latest.Id))
         {
             _searched = (_searched + 1) % others.Length;
             links.Query(others[_searched].Id);
@@ -120,10 +120,10 @@ internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
         {
             _nextSubstitute = now + group.Settings.IdleRepairInterval;
             group.Effects.Send(latest.ToPeer(), exchange.Write(wantsReply: true));
-            group.Effects.Send(latest.ToPeer(), new FloorsRequest(group.Peers.Group));
+            group.Effects.Send(latest.ToPeer(), new WatermarksRequest(group.Peers.Group));
             links.Query(latest.Id);
         }
 
-        return answeredAt;
+        return repliedAt;
     }
 }

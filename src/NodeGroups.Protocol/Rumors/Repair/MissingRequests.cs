@@ -7,7 +7,7 @@ namespace NodeGroups.Gossip;
 internal sealed class MissingRequests(GroupScope group, MissingRumors missing, GroupDelivery delivery) : IRequestGate
 {
     private const int Limit = 4096;
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_historyTimeout = TimeSpan.FromSeconds(3);
     private readonly GroupPeers _peers = group.Peers;
     private readonly RumorStore _store = group.Store;
     private readonly List<(int Holder, NodeId Origin, ulong Sequence)> _due = [];
@@ -47,38 +47,38 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
 
     // A connection preserves order, so a rumor is not queued if a later one has arrived directly from its origin.
     MonotonicTime IRequestGate.FindQueuedUntil(NodeId origin, ulong sequence, MonotonicTime missingSince, MonotonicTime now) =>
-        sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.Queued.FindOverdue(origin, missingSince, now) : missingSince;
+        sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.OriginLags.FindOverdue(origin, missingSince, now) : missingSince;
 
     bool IRequestGate.TryRequest(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
     {
-        GiveUpIfInTheWay(origin, sequence, now);
+        AbandonBlockingHistory(origin, sequence, now);
         int index = _peers.Find(holder);
 
         // In the first two cases, Add sends no request, and corrects the entry instead.
         return index < 0 || !_store.IsMissing(origin, sequence)
-            || (IsOwnTurn(origin, sequence, holder, now) && group.TryRequest(index, now));
+            || (HasZoneDelayPassed(origin, sequence, holder, now) && group.TryRequest(index, now));
     }
 
-    bool IRequestGate.IsAtWork(NodeId holder, MonotonicTime now) => group.Node.Repairs.IsAtWork(holder, now);
+    bool IRequestGate.IsReplyExpectedSoon(NodeId holder, MonotonicTime now) => group.Node.Repairs.IsReplyExpectedSoon(holder, now);
 
     MonotonicTime IRequestGate.FindRetry(MonotonicTime missingSince, MonotonicTime now) =>
         group.Node.Repairs.FindRetry(missingSince, now);
 
-    private bool IsOwnTurn(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now) =>
+    private bool HasZoneDelayPassed(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now) =>
         _peers.Members.Zones is not { } zones || !zones.IsFar(holder) || sequence <= _store.FindOrigin(origin)?.History
-        || now - missing.MissingSince(origin, sequence) >= ZoneTurns.FindWait(zones.Home.SelfIndex, group.UsualBytes);
+        || now - missing.MissingSince(origin, sequence) >= ZoneRequestStagger.FindWait(zones.Home.SelfIndex, group.UsualBytes);
 
     /// <summary>Abandons history that has not arrived in time, because the origin's later rumors wait behind
     /// it.</summary>
-    private void GiveUpIfInTheWay(NodeId origin, ulong sequence, MonotonicTime now)
+    private void AbandonBlockingHistory(NodeId origin, ulong sequence, MonotonicTime now)
     {
         if (_store.FindOrigin(origin) is not { } log || sequence > log.History
-            || now - missing.MissingSince(origin, sequence) < s_patience || !_store.IsMissing(origin, sequence))
+            || now - missing.MissingSince(origin, sequence) < s_historyTimeout || !_store.IsMissing(origin, sequence))
         {
             return;
         }
 
-        if (_peers.Find(origin) < 0 && now - _repairedAt >= s_patience)
+        if (_peers.Find(origin) < 0 && now - _repairedAt >= s_historyTimeout)
         {
             // The origin has left with the members that had the history, so nobody reports it as gone.
             AbandonAfterDeparture(log);
@@ -87,7 +87,7 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
         {
             // Keep rumors that are younger than the application. It may have loaded its data before them, and relies on
             // the changes.
-            delivery.GiveUp(log, Math.Min(log.History, log.BeforeApplication));
+            delivery.Abandon(log, Math.Min(log.History, log.BeforeApplication));
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
 
         if (log.Order?.FirstBehindGap is not null)
         {
-            delivery.GiveUp(log, history);
+            delivery.Abandon(log, history);
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
 
     /// <summary>Records a membership message. While no query is open, any message counts as a reply, because a link
     /// that fails only in the other direction is detected at its other end.</summary>
-    public void OnReceived(NodeId from, bool isAnswer, MonotonicTime now)
+    public void OnReceived(NodeId from, bool isReply, MonotonicTime now)
     {
         if (table.Find(from) is not { } member)
         {
@@ -49,9 +49,9 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
         link.HasLeft = member.Status == MemberStatus.Left;
 
         // A member that leaves replies to no more queries.
-        if (isAnswer || link.Query == QueryState.None || link.HasLeft)
+        if (isReply || link.Query == QueryState.None || link.HasLeft)
         {
-            link.AnsweredAt = now;
+            link.RepliedAt = now;
             link.Query = QueryState.None;
             link.Misses = 0;
         }
@@ -117,11 +117,11 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
     }
 
     /// <summary>Records that a group relies on a link, and when the link was last known to work.</summary>
-    public void Watch(NodeId peer, MonotonicTime answeredAt)
+    public void Watch(NodeId peer, MonotonicTime repliedAt)
     {
-        if (_quietest is not { } quietest || answeredAt < quietest.AnsweredAt)
+        if (_quietest is not { } quietest || repliedAt < quietest.AnsweredAt)
         {
-            _quietest = (peer, answeredAt);
+            _quietest = (peer, repliedAt);
         }
     }
 
@@ -139,13 +139,13 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
     public int MissesOf(NodeId peer) => _links.GetValueOrDefault(peer)?.Misses ?? 0;
 
     /// <summary>Gets when a peer last replied; zero if that was long ago.</summary>
-    public MonotonicTime AnsweredAt(NodeId peer) => _links.GetValueOrDefault(peer)?.AnsweredAt ?? default;
+    public MonotonicTime RepliedAt(NodeId peer) => _links.GetValueOrDefault(peer)?.RepliedAt ?? default;
 
     /// <summary>Returns whether a query of a peer has no result yet.</summary>
     public bool IsQueryOpen(NodeId peer) => _links.GetValueOrDefault(peer)?.Query == QueryState.Open;
 
     /// <summary>Returns whether a peer has missed a query within the last idle interval.</summary>
-    public bool HasMissedLately(NodeId peer) =>
+    public bool HasMissedRecently(NodeId peer) =>
         _now - _links.GetValueOrDefault(peer)?.MissedAt < settings.IdleRepairInterval;
 
     /// <summary>Returns whether a message of a peer has arrived since a time, or since it left the cluster.</summary>
@@ -171,7 +171,7 @@ internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval,
     {
         public MonotonicTime? ReceivedAt { get; set; }
 
-        public MonotonicTime AnsweredAt { get; set; }
+        public MonotonicTime RepliedAt { get; set; }
 
         public MonotonicTime? MissedAt { get; set; }
 

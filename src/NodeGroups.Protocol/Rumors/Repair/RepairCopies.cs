@@ -17,11 +17,11 @@ internal sealed class RepairCopies
     private MonotonicTime _periodEnd;
 
     /// <summary>Counts a copy for a member that also requests it from others, unless enough have been sent.</summary>
-    public bool TryAnswerPull(in RunPart rumor, NodeId member, MonotonicTime now) => TryAdd(rumor, member, CopiesPerPeriod, now);
+    public bool TryReplyToPull(in RunPart rumor, NodeId member, MonotonicTime now) => TryAdd(rumor, member, CopiesPerPeriod, now);
 
     /// <summary>Counts a copy for a member that relies on this node's announcement, unless it has just got
     /// one.</summary>
-    public bool TryAnswerStrategy(in RunPart rumor, NodeId member, MonotonicTime now) =>
+    public bool TryReplyToStrategy(in RunPart rumor, NodeId member, MonotonicTime now) =>
         TryAdd(rumor, member, int.MaxValue, now);
 
     /// <summary>Forgets the copies if their period is over.</summary>

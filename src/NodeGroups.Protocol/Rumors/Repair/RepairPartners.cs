@@ -3,7 +3,7 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Chooses the members to which repair sends digests, by the rule of <see cref="RepairPartner"/>, and
+/// <summary>Chooses the members to which repair sends digests, by the rule of <see cref="RepairPartnerRule"/>, and
 /// draws random members for its other messages.</summary>
 internal sealed class RepairPartners(GroupPeers peers, GossipNode node, DeterministicRandom random)
 {
@@ -13,7 +13,7 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
 
     /// <summary>Gets whether this node is so new in a large group that probes have connected it with few
     /// neighbours.</summary>
-    private bool LacksNeighbours => GroupSize.TalksToNeighbours(peers.View.Members.Count) && !_connected.Near.AreEnough;
+    private bool LacksNeighbours => GroupSize.TalksToNeighbours(peers.View.Members.Count) && !_connected.RecentlyProbed.AreEnough;
 
     /// <summary>Chooses the partner of a round.</summary>
     /// <param name="latest">The latest rumor that this node received first-hand.</param>
@@ -22,7 +22,7 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
     /// <returns>The member's index; negative if there is no other member.</returns>
     public int Choose(in RumorId latest, ulong round, bool isRetaining)
     {
-        if (RepairPartner.IsAnyConnected(round, isRetaining, peers.View.Members.Count)
+        if (RepairPartnerRule.IsAnyConnected(round, isRetaining, peers.View.Members.Count)
             && DrawConnected() is >= 0 and int drawn)
         {
             return drawn;
@@ -34,13 +34,13 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
             return -1;
         }
 
-        RepairPartner partner = new(peers.Self, latest, round);
+        RepairPartnerRule partner = new(peers.Self, latest, round);
         if (members.SelfIndex < 0)
         {
             return partner.IndexForOutsider(members.Count);
         }
 
-        return members.Reach(partner.Place(members.Count));
+        return members.FindOnRing(partner.FindRingOffset(members.Count));
     }
 
     /// <summary>Draws a responsive member if a partner is slow; negative if the partner is not slow, or none was
@@ -104,7 +104,7 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
         ulong first = random.NextUInt64();
         for (int i = 0; i < destination.Length; i++)
         {
-            destination[i] = members[members.Reach(Neighbours.WayOf(first, i, members.Count))].Id;
+            destination[i] = members[members.FindOnRing(Neighbours.OffsetOf(first, i, members.Count))].Id;
         }
 
         return destination.Length;
@@ -112,7 +112,7 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
 
     private int DrawConnected()
     {
-        for (int i = 0; i < Draws && (_connected.Count > 0 || _connected.Near.AreEnough); i++)
+        for (int i = 0; i < Draws && (_connected.Count > 0 || _connected.RecentlyProbed.AreEnough); i++)
         {
             if (peers.Find(_connected.Draw(random)) is >= 0 and int index)
             {

@@ -17,7 +17,7 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
     private const int AttemptsForFormer = 3;
 
     private readonly RumorStore _store = group.Store;
-    private MonotonicTime _answeredAt;
+    private MonotonicTime _repliedAt;
     private MonotonicTime _nextAttempt;
     private int _attempts;
     private bool _mayKnowMore;
@@ -46,21 +46,21 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
 
         Peer = chosen;
-        _answeredAt = now;
+        _repliedAt = now;
         ResetAttempts();
         foreach (OriginLog log in _store.Origins)
         {
-            log.Shown[ring] = 0;
+            log.ShownByWitnesses[ring] = 0;
         }
     }
 
     /// <summary>Returns whether the witness has yet to show that it has reached a watermark of an origin.</summary>
-    public bool Lacks(OriginLog log, ulong floor) =>
-        log.Shown[ring] < floor && !Peer.Id.IsNone && log.Origin != Peer.Id;
+    public bool Lacks(OriginLog log, ulong watermark) =>
+        log.ShownByWitnesses[ring] < watermark && !Peer.Id.IsNone && log.Origin != Peer.Id;
 
     /// <summary>Makes the next attempt request the witness's watermarks even if it lacks nothing, because this node was
     /// unreachable. Nodes of 0.1.1443 or older have no witnesses, and would not send theirs.</summary>
-    public void OnCutOff()
+    public void OnPartitioned()
     {
         _mayKnowMore = true;
         ResetAttempts();
@@ -73,13 +73,13 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         {
             if (_store.FindOrigin(entries[i].Origin) is { } log)
             {
-                log.Shown[ring] = Math.Max(log.Shown[ring], entries[i].Floor);
+                log.ShownByWitnesses[ring] = Math.Max(log.ShownByWitnesses[ring], entries[i].Floor);
             }
         }
     }
 
     /// <summary>Records the witness's reply, after <see cref="OnShown"/>.</summary>
-    public void OnAnswer(Floors floors, MonotonicTime now)
+    public void OnReply(Watermarks watermarks, MonotonicTime now)
     {
         _mayKnowMore = false;
         _nextAttempt = MonotonicTime.Min(_nextAttempt, now + group.Settings.IdleRepairInterval);
@@ -88,10 +88,10 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
             return;
         }
 
-        bool isFull = floors.Entries.Count >= ProtocolLimits.EntriesPerDigest;
+        bool isFull = watermarks.Entries.Count >= ProtocolLimits.EntriesPerDigest;
         foreach (OriginLog log in _store.Origins.Where(log => isFull || !group.Peers.View.Contains(log.Origin)))
         {
-            log.Shown[ring] = Math.Max(log.Shown[ring], log.CheckedFloor);
+            log.ShownByWitnesses[ring] = Math.Max(log.ShownByWitnesses[ring], log.CheckedWatermark);
         }
     }
 
@@ -105,13 +105,13 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
 
         if (links.MissesOf(Peer.Id) > 0)
         {
-            OnCutOff();
+            OnPartitioned();
             links.Query(Peer.Id);
             return;
         }
 
-        _answeredAt = MonotonicTime.Max(_answeredAt, links.AnsweredAt(Peer.Id));
-        links.Watch(Peer.Id, _answeredAt);
+        _repliedAt = MonotonicTime.Max(_repliedAt, links.RepliedAt(Peer.Id));
+        links.Watch(Peer.Id, _repliedAt);
         if (!IsBehind && !_mayKnowMore)
         {
             ResetAttempts();
@@ -120,18 +120,18 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         {
             _nextAttempt = now + (TimeSpan.Min(links.Interval, TimeSpan.FromDays(1)) * (1 << _attempts));
             _attempts = Math.Min(_attempts + 1, Doublings);
-            SendFloors();
-            group.Effects.Send(Peer, new FloorsRequest(group.Peers.Group));
+            SendWatermarks();
+            group.Effects.Send(Peer, new WatermarksRequest(group.Peers.Group));
             links.Query(Peer.Id);
         }
     }
 
     /// <summary>Sends a digest with the watermarks that the witness has yet to show.</summary>
-    public void SendFloors()
+    public void SendWatermarks()
     {
         if (group.Peers.View.Contains(Peer.Id) && !Peer.Id.IsNone)
         {
-            group.Effects.Send(Peer, exchange.Write(wantsReply: true, log => Lacks(log, log.Window.Floor)));
+            group.Effects.Send(Peer, exchange.Write(wantsReply: true, log => Lacks(log, log.Window.Watermark)));
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
 
         List<RunPart> rumors = [];
-        for (ulong s = own.Window.Top; s > own.Shown[ring] && rumors.Count < ProtocolLimits.SequencesPerPull; s--)
+        for (ulong s = own.Window.Top; s > own.ShownByWitnesses[ring] && rumors.Count < ProtocolLimits.SequencesPerPull; s--)
         {
             if (own.Find(s) is not { } rumor)
             {

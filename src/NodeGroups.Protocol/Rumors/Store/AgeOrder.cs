@@ -12,7 +12,7 @@ internal sealed class AgeOrder
 
     /// <summary>Gets the oldest run; null if there is none.</summary>
     public StoredRun? Oldest =>
-        _old.TryPeek(out StoredRun? old, out long born) && !(_first?.Born < born) ? old : _first;
+        _old.TryPeek(out StoredRun? old, out long born) && !(_first?.PublishedTicks < born) ? old : _first;
 
     /// <summary>Gets all runs, in no order.</summary>
     public IEnumerable<StoredRun> All
@@ -39,7 +39,7 @@ internal sealed class AgeOrder
     {
         if (isOld)
         {
-            _old.Enqueue(run, run.Born);
+            _old.Enqueue(run, run.PublishedTicks);
             return;
         }
 

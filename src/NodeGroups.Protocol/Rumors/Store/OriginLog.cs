@@ -9,8 +9,8 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     private const int VotesForLoss = 4;
     private readonly RetainedRumors _retained = new();
     private int _goneVotes;
-    private ulong _goneFloor;
-    private WitnessFloors _shown;
+    private ulong _goneWatermark;
+    private WitnessWatermarks _shown;
 
     public NodeId Origin { get; } = origin;
 
@@ -18,7 +18,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     public OriginWindow Window { get; } = new(windowSize);
 
     /// <summary>Gets or sets a value indicating whether the number from which losses count is still undecided; see
-    /// <see cref="RumorStore.FixStart"/>.</summary>
+    /// <see cref="RumorStore.DecideStart"/>.</summary>
     public bool IsFresh { get; set; } = true;
 
     /// <summary>Gets or sets a value indicating whether this node had counted the origin's losses before it forgot the
@@ -26,7 +26,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     public bool WasCounted { get; set; }
 
     /// <summary>Gets or sets a value indicating whether the origin has a history only because its join was taken for a
-    /// part of a merge; see <see cref="FloorQueries"/>.</summary>
+    /// part of a merge; see <see cref="WatermarkQueries"/>.</summary>
     public bool HasJoinedInMerge { get; set; }
 
     /// <summary>Gets or sets a value indicating whether one of its rumors has arrived since this node joined.</summary>
@@ -39,7 +39,7 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     public ulong BeforeApplication { get; set; }
 
     /// <summary>Gets or sets the first rumor that was not delivered as history.</summary>
-    public ulong FirstAsNews { get; set; } = ulong.MaxValue;
+    public ulong FirstNonHistory { get; set; } = ulong.MaxValue;
 
     /// <summary>Gets or sets the end of the latest gap that opened while this node was in contact with the
     /// origin.</summary>
@@ -55,10 +55,10 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     public ulong GapsUpTo { get; set; }
 
     /// <summary>Gets or sets the rumors that wait for in-order delivery; null if none ever had to.</summary>
-    public OriginOrder? Order { get; set; }
+    public ReorderBuffer? Order { get; set; }
 
     /// <summary>Gets or sets when the origin was last a member, or one of its rumors arrived or was offered.</summary>
-    public MonotonicTime Mentioned { get; set; }
+    public MonotonicTime MentionedAt { get; set; }
 
     /// <summary>Gets or sets when this node last requested that the origin pause; null if there is no such
     /// hold.</summary>
@@ -66,23 +66,23 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
 
     /// <summary>Gets or sets the number up to which no member needs the rumors any more, according to
     /// acknowledgements.</summary>
-    public ulong Confirmed { get; set; }
+    public ulong Acked { get; set; }
 
     /// <summary>Gets or sets the number up to which the origin has said that it keeps nothing for this node.</summary>
     public ulong KeptAfter { get; set; }
 
     /// <summary>Gets or sets the acknowledgements that the origin has requested; null if it never has.</summary>
-    public OwedReceipts? Receipts { get; set; }
+    public PendingAcks? Acks { get; set; }
 
     /// <summary>Gets the low watermarks that the witnesses have shown.</summary>
-    public Span<ulong> Shown => _shown;
+    public Span<ulong> ShownByWitnesses => _shown;
 
     /// <summary>Gets or sets the low watermark at the last check, which the witnesses should reach by the next
     /// check.</summary>
-    public ulong CheckedFloor { get; set; }
+    public ulong CheckedWatermark { get; set; }
 
     /// <summary>Gets a value indicating whether rumors are known to be missing.</summary>
-    public bool IsLacking => Math.Max(Window.Top, Highest) > Window.Floor;
+    public bool IsLacking => Math.Max(Window.Top, Highest) > Window.Watermark;
 
     /// <summary>Gets the number of retained rumors.</summary>
     public int RetainedCount => _retained.Count;
@@ -105,27 +105,27 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// <summary>Records a peer's report that it has evicted the rumors up to a number. The fourth such report makes
     /// them lost.</summary>
     /// <returns>The number up to which rumors are lost; 0 while another peer may retain them.</returns>
-    public ulong RecordGone(ulong floor)
+    public ulong RecordGone(ulong watermark)
     {
-        if (floor <= Window.Floor)
+        if (watermark <= Window.Watermark)
         {
             return 0;
         }
 
-        _goneFloor = _goneVotes == 0 || _goneFloor <= Window.Floor ? floor : Math.Min(_goneFloor, floor);
+        _goneWatermark = _goneVotes == 0 || _goneWatermark <= Window.Watermark ? watermark : Math.Min(_goneWatermark, watermark);
         if (++_goneVotes < VotesForLoss)
         {
             return 0;
         }
 
         _goneVotes = 0;
-        return _goneFloor;
+        return _goneWatermark;
     }
 
     /// <summary>Records that a peer retains a sequence. Reports that it is gone no longer count.</summary>
     public void RecordOffer(ulong sequence)
     {
-        if (sequence <= _goneFloor)
+        if (sequence <= _goneWatermark)
         {
             _goneVotes = 0;
         }

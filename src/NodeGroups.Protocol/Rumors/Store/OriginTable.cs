@@ -20,7 +20,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     public IReadOnlyList<OriginLog> All => _origins;
 
     /// <summary>Gets the last sequence numbers of forgotten origins.</summary>
-    public FormerFloors Former { get; } = new();
+    public ForgottenOrigins Forgotten { get; } = new();
 
     public OriginLog? Find(NodeId origin) =>
         _latest is { } latest && latest.Origin == origin ? latest : _latest = _byOrigin.GetValueOrDefault(origin);
@@ -30,12 +30,12 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     {
         if (Find(origin) is { } log)
         {
-            log.Mentioned = now;
+            log.MentionedAt = now;
             return log;
         }
 
         bool isUnknown = origin != self && !isMember(origin);
-        if (isUnknown && !HasRoom(now))
+        if (isUnknown && !HasCapacity(now))
         {
             return null;
         }
@@ -43,13 +43,13 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
         if (_origins.Count >= ProtocolLimits.Members + settings.StrangersLimit)
         {
             // Not all of these are members: forget unknown origins, the oldest first.
-            MakeRoom(now, mustForget: true);
+            EvictUnknown(now, mustForget: true);
         }
 
         _unknownCount += isUnknown ? 1 : 0;
-        (ulong floor, bool wasCounted) = Former.Take(origin);
-        log = new OriginLog(origin, settings.TrackedRumors) { Mentioned = now, WasCounted = wasCounted };
-        log.Window.RaiseFloor(floor, lost: null);
+        (ulong watermark, bool wasCounted) = Forgotten.Take(origin);
+        log = new OriginLog(origin, settings.TrackedRumors) { MentionedAt = now, WasCounted = wasCounted };
+        log.Window.RaiseWatermark(watermark, lost: null);
         _byOrigin.Add(origin, log);
         _origins.Add(log);
         return log;
@@ -68,11 +68,11 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
         {
             if (log.Origin == self || view.Contains(log.Origin))
             {
-                log.Mentioned = MonotonicTime.Max(log.Mentioned, now);
+                log.MentionedAt = MonotonicTime.Max(log.MentionedAt, now);
                 continue;
             }
 
-            MonotonicTime end = log.Mentioned + settings.OriginMemory;
+            MonotonicTime end = log.MentionedAt + settings.OriginMemory;
             if (log.RetainedCount == 0 && end <= now)
             {
                 Forget(log);
@@ -95,12 +95,12 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     /// <summary>Returns whether another unknown origin may be added.</summary>
     /// <remarks>At the limit, some origins may have become members or have expired. That is checked rarely, so that a
     /// flood of rumors causes little work.</remarks>
-    private bool HasRoom(MonotonicTime now)
+    private bool HasCapacity(MonotonicTime now)
     {
         if (_unknownCount >= settings.StrangersLimit && now >= _nextCount)
         {
             _nextCount = now + settings.RepairInterval;
-            MakeRoom(now, mustForget: false);
+            EvictUnknown(now, mustForget: false);
         }
 
         return _unknownCount < settings.StrangersLimit;
@@ -111,7 +111,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     /// <param name="now">The time.</param>
     /// <param name="mustForget">Whether to also forget origins that were named recently or have retained
     /// rumors.</param>
-    private void MakeRoom(MonotonicTime now, bool mustForget)
+    private void EvictUnknown(MonotonicTime now, bool mustForget)
     {
         List<OriginLog> unknown = _origins.FindAll(log => log.Origin != self && !isMember(log.Origin));
         _unknownCount = unknown.Count;
@@ -121,10 +121,10 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
         }
 
         unknown.Sort(
-            static (left, right) => (left.Mentioned, left.Origin).CompareTo((right.Mentioned, right.Origin)));
+            static (left, right) => (left.MentionedAt, left.Origin).CompareTo((right.MentionedAt, right.Origin)));
         foreach (OriginLog log in unknown)
         {
-            bool mayGo = log.RetainedCount == 0 && now - log.Mentioned >= settings.Retention;
+            bool mayGo = log.RetainedCount == 0 && now - log.MentionedAt >= settings.Retention;
             if (_unknownCount <= settings.StrangersLimit / 2 || !(mayGo || mustForget))
             {
                 break;
@@ -140,7 +140,7 @@ internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicat
     private void Forget(OriginLog log)
     {
         _byOrigin.Remove(log.Origin);
-        Former.Add(log.Origin, log.Window.Top, wasCounted: !log.IsFresh || log.WasCounted);
+        Forgotten.Add(log.Origin, log.Window.Top, wasCounted: !log.IsFresh || log.WasCounted);
     }
 
     private void RemoveForgotten()

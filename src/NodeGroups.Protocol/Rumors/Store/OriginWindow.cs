@@ -11,7 +11,7 @@ internal sealed class OriginWindow(int size)
     private ulong[] _bits = [];
 
     /// <summary>Gets the low watermark: the number up to which all rumors have arrived or are lost.</summary>
-    public ulong Floor { get; private set; }
+    public ulong Watermark { get; private set; }
 
     /// <summary>Gets the highest known sequence number; at least the watermark.</summary>
     public ulong Top { get; private set; }
@@ -29,12 +29,12 @@ internal sealed class OriginWindow(int size)
         CountFrom = sequence;
         if (sequence > (ulong)size)
         {
-            RaiseFloor(sequence - 1 - (ulong)size, lost: null);
+            RaiseWatermark(sequence - 1 - (ulong)size, lost: null);
         }
     }
 
     /// <summary>Returns whether a sequence is known or lost.</summary>
-    public bool Knows(ulong sequence) => sequence <= Floor || (sequence <= Top && IsSet(sequence));
+    public bool Knows(ulong sequence) => sequence <= Watermark || (sequence <= Top && IsSet(sequence));
 
     /// <summary>Counts the consecutive sequence numbers that are all known or all unknown, up to a maximum.</summary>
     public int CountAlike(ulong sequence, int most)
@@ -45,7 +45,7 @@ internal sealed class OriginWindow(int size)
         }
 
         bool isKnown = Knows(sequence);
-        int count = sequence <= Floor ? (int)Math.Min((ulong)most, Floor - sequence + 1) : 1;
+        int count = sequence <= Watermark ? (int)Math.Min((ulong)most, Watermark - sequence + 1) : 1;
         while (count < most && Knows(sequence + (ulong)count) == isKnown)
         {
             count++;
@@ -58,31 +58,31 @@ internal sealed class OriginWindow(int size)
     /// <param name="first">The first sequence, from 1.</param>
     /// <param name="count">Their number.</param>
     /// <param name="lost">Receives the sequences that are lost because the window moved.</param>
-    public WindowMark Mark(ulong first, int count, List<SequenceRange>? lost)
+    public WindowResult Record(ulong first, int count, List<SequenceRange>? lost)
     {
         if (Knows(first))
         {
-            return WindowMark.Known;
+            return WindowResult.Known;
         }
 
-        if (first - Floor > 2 * (ulong)size)
+        if (first - Watermark > 2 * (ulong)size)
         {
-            return WindowMark.TooFar;
+            return WindowResult.TooFar;
         }
 
         ulong last = first + (ulong)count - 1;
-        if (last - Floor > (ulong)size)
+        if (last - Watermark > (ulong)size)
         {
-            RaiseFloor(Math.Min(last - (ulong)size, first - 1), lost);
+            RaiseWatermark(Math.Min(last - (ulong)size, first - 1), lost);
         }
 
-        if (first == Floor + 1)
+        if (first == Watermark + 1)
         {
-            Floor = last;
+            Watermark = last;
         }
         else
         {
-            EnsureCapacity(last - Floor);
+            EnsureCapacity(last - Watermark);
             for (ulong sequence = first; sequence <= last; sequence++)
             {
                 Set(sequence);
@@ -91,39 +91,39 @@ internal sealed class OriginWindow(int size)
 
         Top = Math.Max(Top, last);
         PassKnown();
-        return WindowMark.New;
+        return WindowResult.New;
     }
 
     /// <summary>Raises the low watermark. Missing rumors up to it are lost.</summary>
-    /// <param name="floor">The new watermark. It has no effect unless it is higher.</param>
+    /// <param name="watermark">The new watermark. It has no effect unless it is higher.</param>
     /// <param name="lost">Receives the lost sequences that count, in their order.</param>
-    public void RaiseFloor(ulong floor, List<SequenceRange>? lost)
+    public void RaiseWatermark(ulong watermark, List<SequenceRange>? lost)
     {
-        while (Floor < floor)
+        while (Watermark < watermark)
         {
-            ulong last = Floor + 1;
-            while (last < Math.Min(floor, Top) && !IsSet(last + 1))
+            ulong last = Watermark + 1;
+            while (last < Math.Min(watermark, Top) && !IsSet(last + 1))
             {
                 last++;
             }
 
-            last = last > Top ? floor : last;
+            last = last > Top ? watermark : last;
             if (last >= CountFrom)
             {
-                lost?.Add(new SequenceRange(Math.Max(Floor + 1, CountFrom), last));
+                lost?.Add(new SequenceRange(Math.Max(Watermark + 1, CountFrom), last));
             }
 
-            Floor = last;
-            Top = Math.Max(Top, Floor);
+            Watermark = last;
+            Top = Math.Max(Top, Watermark);
             PassKnown();
         }
     }
 
-    /// <summary>Copies the bitmap: bit i of word w stands for sequence Floor + 1 + 64 w + i.</summary>
+    /// <summary>Copies the bitmap: bit i of word w stands for sequence Watermark + 1 + 64 w + i.</summary>
     /// <param name="wordLimit">The largest number of words.</param>
     public ulong[] CopyAbove(int wordLimit)
     {
-        ulong count = Math.Min(Top - Floor, (ulong)wordLimit * 64);
+        ulong count = Math.Min(Top - Watermark, (ulong)wordLimit * 64);
         if (count == 0)
         {
             return [];
@@ -132,7 +132,7 @@ internal sealed class OriginWindow(int size)
         ulong[] words = new ulong[(count + 63) / 64];
         for (ulong i = 0; i < count; i++)
         {
-            if (IsSet(Floor + 1 + i))
+            if (IsSet(Watermark + 1 + i))
             {
                 words[i >> 6] |= 1UL << (int)(i & 63);
             }
@@ -143,28 +143,28 @@ internal sealed class OriginWindow(int size)
 
     private bool IsSet(ulong sequence)
     {
-        ulong place = sequence % Capacity;
-        return (_bits[place >> 6] >> (int)(place & 63) & 1) != 0;
+        ulong bit = sequence % Capacity;
+        return (_bits[bit >> 6] >> (int)(bit & 63) & 1) != 0;
     }
 
     private void Set(ulong sequence)
     {
-        ulong place = sequence % Capacity;
-        _bits[place >> 6] |= 1UL << (int)(place & 63);
+        ulong bit = sequence % Capacity;
+        _bits[bit >> 6] |= 1UL << (int)(bit & 63);
     }
 
     private void Clear(ulong sequence)
     {
-        ulong place = sequence % Capacity;
-        _bits[place >> 6] &= ~(1UL << (int)(place & 63));
+        ulong bit = sequence % Capacity;
+        _bits[bit >> 6] &= ~(1UL << (int)(bit & 63));
     }
 
     private void PassKnown()
     {
-        while (Floor < Top && IsSet(Floor + 1))
+        while (Watermark < Top && IsSet(Watermark + 1))
         {
-            Clear(Floor + 1);
-            Floor++;
+            Clear(Watermark + 1);
+            Watermark++;
         }
     }
 
@@ -179,10 +179,10 @@ internal sealed class OriginWindow(int size)
         ulong capacity = Math.Min(Math.Max(count, old * 2), (ulong)size);
         ulong[] former = _bits;
         _bits = new ulong[(capacity + 63) / 64];
-        for (ulong sequence = Floor + 1; sequence <= Top && old > 0; sequence++)
+        for (ulong sequence = Watermark + 1; sequence <= Top && old > 0; sequence++)
         {
-            ulong place = sequence % old;
-            if ((former[place >> 6] >> (int)(place & 63) & 1) != 0)
+            ulong bit = sequence % old;
+            if ((former[bit >> 6] >> (int)(bit & 63) & 1) != 0)
             {
                 Set(sequence);
             }

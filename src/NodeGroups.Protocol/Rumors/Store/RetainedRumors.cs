@@ -5,12 +5,12 @@ namespace NodeGroups.Gossip;
 /// For other positions, the shorter side is shifted.</remarks>
 internal sealed class RetainedRumors
 {
-    private const int FirstPlaces = 4;
+    private const int InitialSlots = 4;
 
     /// <summary>The most slots that are kept while the buffer is empty.</summary>
     private const int EmptyLimit = 256;
 
-    private (ulong Last, StoredRun Run)[] _places = [];
+    private (ulong Last, StoredRun Run)[] _slots = [];
     private int _start;
     private int _runs;
 
@@ -26,7 +26,7 @@ internal sealed class RetainedRumors
     /// <summary>Adds rumors that are not there yet.</summary>
     public void Add(StoredRun run)
     {
-        if (_runs == _places.Length)
+        if (_runs == _slots.Length)
         {
             Grow();
         }
@@ -69,10 +69,10 @@ internal sealed class RetainedRumors
             At(_runs) = default;
         }
 
-        _places = _runs == 0 && _places.Length > EmptyLimit ? [] : _places;
+        _slots = _runs == 0 && _slots.Length > EmptyLimit ? [] : _slots;
     }
 
-    private ref (ulong Last, StoredRun Run) At(int index) => ref _places[(_start + index) & (_places.Length - 1)];
+    private ref (ulong Last, StoredRun Run) At(int index) => ref _slots[(_start + index) & (_slots.Length - 1)];
 
     /// <summary>Finds the first run that does not end before a number. It searches from the end in growing steps, as
     /// most numbers are recent.</summary>
@@ -105,12 +105,12 @@ internal sealed class RetainedRumors
 
     private void Grow()
     {
-        (ulong, StoredRun)[] larger = new (ulong, StoredRun)[Math.Max(FirstPlaces, 2 * _runs)];
+        (ulong, StoredRun)[] larger = new (ulong, StoredRun)[Math.Max(InitialSlots, 2 * _runs)];
         for (int i = 0; i < _runs; i++)
         {
             larger[i] = At(i);
         }
 
-        (_places, _start) = (larger, 0);
+        (_slots, _start) = (larger, 0);
     }
 }

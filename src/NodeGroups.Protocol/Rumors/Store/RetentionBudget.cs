@@ -25,11 +25,11 @@ internal sealed class RetentionBudget(long limit, IEffects effects)
 
     /// <summary>Gets or sets the memory of this node's rumors whose requested acknowledgements are
     /// outstanding.</summary>
-    public long Unconfirmed { get; set; }
+    public long UnackedBytes { get; set; }
 
     /// <summary>Gets a value indicating whether this node's unacknowledged rumors have used up their share. The rest is
     /// for other origins.</summary>
-    public bool IsOwnShareFull => Unconfirmed >= limit * 2 / 3;
+    public bool IsOwnShareFull => UnackedBytes >= limit * 2 / 3;
 
     /// <summary>Gets the memory of the largest step. A group can exceed the own share by one step.</summary>
     public long StepBytes => limit / 128;

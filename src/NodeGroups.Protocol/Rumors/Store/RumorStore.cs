@@ -15,7 +15,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     private readonly OriginTable _origins = new(settings, peers.Self, isClusterMember);
 
     private readonly AgeOrder _order = new();
-    private readonly RetainedBytes _payloads = new();
+    private readonly PayloadArena _payloads = new();
     private readonly double _shareOfRumor = 1.0 / settings.RetainedRumorsLimit;
     private readonly double _shareOfByte = 1.0 / settings.RetainedBytesLimit;
 
@@ -45,7 +45,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
 
     /// <summary>Gets or sets the test for a rumor of this node that a member is still fetching. Such a rumor does not
     /// expire.</summary>
-    public Func<ulong, MonotonicTime, bool> IsOwed { get; set; } = static (_, _) => false;
+    public Func<ulong, MonotonicTime, bool> IsUnacked { get; set; } = static (_, _) => false;
 
     /// <summary>Gets when <see cref="Expire"/> has origins to forget.</summary>
     public MonotonicTime NextForgetting { get; private set; } = MonotonicTime.Never;
@@ -54,10 +54,10 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public IReadOnlyList<OriginLog> Origins => _origins.All;
 
     /// <summary>Gets the last sequence numbers of forgotten origins.</summary>
-    public FormerFloors FormerFloors => _origins.Former;
+    public ForgottenOrigins ForgottenOrigins => _origins.Forgotten;
 
     /// <summary>Gets or sets a value indicating whether this node has learned each origin's sequence number at the
-    /// time of its join; see <see cref="FloorQueries"/>.</summary>
+    /// time of its join; see <see cref="WatermarkQueries"/>.</summary>
     public bool AreStartsKnown { get; set; }
 
     /// <summary>Gets or sets the view from before a cluster merge, while the new members' sequence numbers are being
@@ -84,7 +84,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public bool CanPrune => Count > _needed.Count || CanPruneNeeded;
 
     /// <summary>Gets a value indicating whether all members have acknowledged the oldest rumor.</summary>
-    public bool IsOldestConfirmed => _order.Oldest is { } oldest && oldest.Sequence <= oldest.Origin.Confirmed;
+    public bool IsOldestAcked => _order.Oldest is { } oldest && oldest.Sequence <= oldest.Origin.Acked;
 
     /// <summary>Gets when the oldest retained rumor arrived; zero if there is none.</summary>
     public MonotonicTime OldestArrival => _order.Oldest?.Arrived ?? MonotonicTime.Zero;
@@ -124,7 +124,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         {
             // The numbering continues after the group was forgotten, so this node's earlier rumors count as known.
             log.IsFresh = false;
-            log.Window.RaiseFloor(Published, lost: null);
+            log.Window.RaiseWatermark(Published, lost: null);
         }
 
         return log;
@@ -153,23 +153,23 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     /// <summary>Decides at the first contact with an origin from which number on its losses count.</summary>
     /// <param name="log">The origin.</param>
     /// <param name="next">The number after those that the contact shows to be older.</param>
-    public void FixStart(OriginLog log, ulong next)
+    public void DecideStart(OriginLog log, ulong next)
     {
         if (!log.IsFresh)
         {
             return;
         }
 
-        bool isKnown = log.WasCounted || CountsLossesOf(log.Origin) || (AreStartsKnown && log.Window.Floor > 0);
+        bool isKnown = log.WasCounted || CountsLossesOf(log.Origin) || (AreStartsKnown && log.Window.Watermark > 0);
         log.IsFresh = false;
         log.HasJoinedInMerge = !isKnown && BeforeMerge is not null && WasMember(log.Origin, peers.View);
         if (isKnown)
         {
-            log.Window.RaiseFloor(RemovedGroups.BaseOf(next), lost: null);
+            log.Window.RaiseWatermark(RemovedGroups.BaseOf(next), lost: null);
         }
 
-        Histories += !isKnown && next - 1 > log.Window.Floor ? 1 : 0;
-        log.Window.CountLossesFrom(isKnown ? log.Window.Floor + 1 : next);
+        Histories += !isKnown && next - 1 > log.Window.Watermark ? 1 : 0;
+        log.Window.CountLossesFrom(isKnown ? log.Window.Watermark + 1 : next);
     }
 
     /// <summary>Classifies expired rumors as history if their origin left before this node joined. The first digest may
@@ -177,8 +177,8 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public void ExtendHistory(OriginLog log, ulong lastExpired)
     {
         // A gap beyond the window stems from a burst, which may be recent.
-        bool isTracked = lastExpired > Math.Max(log.History, log.Window.Floor) && lastExpired - log.Window.Floor <= (ulong)settings.TrackedRumors;
-        if (isTracked && log.FirstAsNews > lastExpired && !WasMember(log.Origin, peers.View))
+        bool isTracked = lastExpired > Math.Max(log.History, log.Window.Watermark) && lastExpired - log.Window.Watermark <= (ulong)settings.TrackedRumors;
+        if (isTracked && log.FirstNonHistory > lastExpired && !WasMember(log.Origin, peers.View))
         {
             Histories++;
             log.Window.CountLossesFrom(lastExpired + 1);
@@ -186,11 +186,11 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     }
 
     /// <summary>Classifies all rumors of a departed origin as history, when none of them is retained.</summary>
-    public void AddFormer(NodeId origin, ulong floor)
+    public void AddForgotten(NodeId origin, ulong watermark)
     {
-        ulong known = FormerFloors.Of(origin);
-        FormerFloors.Add(origin, floor);
-        Histories += FormerFloors.Of(origin) > known ? 1 : 0;
+        ulong known = ForgottenOrigins.WatermarkOf(origin);
+        ForgottenOrigins.Add(origin, watermark);
+        Histories += ForgottenOrigins.WatermarkOf(origin) > known ? 1 : 0;
     }
 
     /// <summary>Returns whether this node has, or had, a rumor.</summary>
@@ -223,17 +223,17 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
             ReadOnlySpan<byte> payloads = several.Payloads.Span;
             int count = Math.Min(several.Count, settings.RetainedRumorsLimit);
             ReadOnlyMemory<byte> copy =
-                _payloads.Add(ref payloads, ref count, settings.RetainedBytesLimit, out RetainedBytes.Block block);
+                _payloads.Add(ref payloads, ref count, settings.RetainedBytesLimit, out PayloadArena.Block block);
             run.SetPayloads(count, copy, block);
         }
-        else if (payload.Length <= RetainedBytes.PayloadLimit || IsAtLimit)
+        else if (payload.Length <= PayloadArena.PayloadLimit || IsAtLimit)
         {
             // A larger payload is worth a copy only in a stream, where it takes the memory of the one it displaces.
-            run.SetPayloads(1, _payloads.Add(payload.Span, out RetainedBytes.Block block), block);
+            run.SetPayloads(1, _payloads.Add(payload.Span, out PayloadArena.Block block), block);
         }
         else
         {
-            run.SetPayloads(1, OwnPayload.Of(payload), block: null);
+            run.SetPayloads(1, PayloadCopy.Of(payload), block: null);
         }
 
         return Add(run, isOld: age > TimeSpan.Zero);
@@ -243,14 +243,14 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
     public void Expire(MonotonicTime now)
     {
         while (_needed.TryPeek(out StoredRun? needed) && needed.AgeAt(now) >= settings.Retention
-            && !IsOwed(needed.Sequence, now))
+            && !IsUnacked(needed.Sequence, now))
         {
             Remove(TakeNeeded());
         }
 
         while (_order.Oldest is { } oldest && oldest.AgeAt(now) >= settings.Retention)
         {
-            if (oldest.Origin.Origin == peers.Self && IsOwed(oldest.Sequence, now))
+            if (oldest.Origin.Origin == peers.Self && IsUnacked(oldest.Sequence, now))
             {
                 SetOldestAside();
             }
@@ -302,7 +302,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         }
 
         AreStartsKnown = false;
-        FormerFloors.EndCounts();
+        ForgottenOrigins.EndCounts();
         foreach (OriginLog origin in _origins.All)
         {
             (origin.IsFresh, origin.WasCounted, origin.HasSentRumor) = (true, false, false);

@@ -41,7 +41,7 @@ internal sealed class StoredRun
     public string? TraceParent { get; private set; }
 
     /// <summary>Gets the block that holds the payloads; null if a payload has an array of its own.</summary>
-    public RetainedBytes.Block? Block { get; private set; }
+    public PayloadArena.Block? Block { get; private set; }
 
     /// <summary>Gets the route that the origin's strategy has chosen; 0 if none.</summary>
     public uint Route { get; private set; }
@@ -51,7 +51,7 @@ internal sealed class StoredRun
 
     /// <summary>Gets when they were published, in ticks of this node's clock; negative if that was before the clock's
     /// origin.</summary>
-    public long Born { get; private set; }
+    public long PublishedTicks { get; private set; }
 
     /// <summary>Gets or sets the part of the age that is only an upper bound, because the rumors may have been queued
     /// while this process was paused.</summary>
@@ -83,10 +83,10 @@ internal sealed class StoredRun
         TraceParent = message.TraceParent;
         Route = message.Route;
         Arrived = arrived;
-        Born = arrived.Ticks - age.Ticks;
+        PublishedTicks = arrived.Ticks - age.Ticks;
     }
 
-    public void SetPayloads(int count, ReadOnlyMemory<byte> bytes, RetainedBytes.Block? block) =>
+    public void SetPayloads(int count, ReadOnlyMemory<byte> bytes, PayloadArena.Block? block) =>
         (_stored, _removed, _bytes, Block) = (count, 0, bytes, block);
 
     /// <summary>Stops retaining the first rumors.</summary>
@@ -142,7 +142,7 @@ internal sealed class StoredRun
     }
 
     /// <summary>Gets the time since their publication.</summary>
-    public TimeSpan AgeAt(MonotonicTime now) => new(now.Ticks - Born);
+    public TimeSpan AgeAt(MonotonicTime now) => new(now.Ticks - PublishedTicks);
 
     /// <summary>Gets the age that is sent to members. It excludes <see cref="GuessedAge"/>, which could make them
     /// treat a new rumor as history.</summary>

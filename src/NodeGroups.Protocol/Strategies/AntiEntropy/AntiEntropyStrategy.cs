@@ -15,5 +15,5 @@ internal sealed class AntiEntropyStrategy(AntiEntropyOptions options) : IGossipS
         _rounds.Start(BitOperations.Log2((uint)Math.Max(1, context.MemberCount - 1)) + 3, context);
 
     public void OnRound(IGossipContext context) =>
-        _rounds.Run(FanoutInUse.PeersOf(options.Fanout, context), context);
+        _rounds.Run(EffectiveFanout.PeersOf(options.Fanout, context), context);
 }

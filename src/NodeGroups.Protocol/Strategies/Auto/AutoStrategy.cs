@@ -11,7 +11,7 @@ namespace NodeGroups.Gossip;
 /// travels with every copy. If a copy has no route, or a route that this version does not know, a node routes it like a
 /// single rumor of its own. On rings, the origin sends twice as many copies as other nodes, and the receivers
 /// acknowledge them.</para>
-/// <para>Zones take precedence (<see cref="ZoneRelays"/>), followed by a saturated stream (<see cref="TwinChoice"/>).
+/// <para>Zones take precedence (<see cref="ZoneRelays"/>), followed by a saturated stream (<see cref="TwinTreeChoice"/>).
 /// Otherwise <see cref="RouteChoice"/> decides. It limits broadcasts, because they put all the work on the origin and
 /// delay its other messages.</para>
 /// </remarks>
@@ -19,12 +19,12 @@ namespace NodeGroups.Gossip;
 internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
 {
     private readonly StreamBlocks _blocks = new();
-    private TreePart? _tree;
-    private TwinChoice? _twins;
-    private StreamSense _pace;
-    private FastStreamSense _ownPace;
-    private GossipConditions _base = GossipConditions.Default;
-    private GossipConditions _stream = GossipConditions.Default with { IsStream = true };
+    private TreeForwarder? _tree;
+    private TwinTreeChoice? _twins;
+    private StreamDetector _streamDetector;
+    private FastStreamDetector _fastStreamDetector;
+    private GossipConditions _conditions = GossipConditions.Default;
+    private GossipConditions _streamConditions = GossipConditions.Default with { IsStream = true };
 
     public int CountAlike(in RumorHeader first, int count, IGossipContext context) =>
         !RumorRoute.TryRead(first.Route, out RumorRoute route) ? 1 : route.Strategy switch
@@ -37,14 +37,14 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {
-        bool isStream = _pace.OnRumors(context.RunLength, context.Now);
+        bool isStream = _streamDetector.OnRumors(context.RunLength, context.Now);
         bool isOrigin = rumor.From == context.Self;
         if (isOrigin && GroupSize.LimitsDials(context.MemberCount))
         {
-            isStream = _ownPace.OnRumors(context.RunLength, context.Now);
+            isStream = _fastStreamDetector.OnRumors(context.RunLength, context.Now);
         }
 
-        if (isOrigin && ZoneRelays.Apply(context))
+        if (isOrigin && ZoneRelays.AppliesTo(context))
         {
             ZoneRelays.Start(rumor.Id, context.Zones!, context);
             return;
@@ -81,11 +81,11 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
         bool isOwn = message.Rumor.Origin == context.Self;
         if (message.Kind == GossipMessageKind.Custom)
         {
-            TwinChoice.OnMessage(from, message, context);
+            TwinTreeChoice.OnMessage(from, message, context);
         }
-        else if (isOwn && RingStart.RouteOf(message.Rumor, context) is { Strategy: PlannedStrategy.Ring } own)
+        else if (isOwn && RingFirstHop.RouteOf(message.Rumor, context) is { Strategy: PlannedStrategy.Ring } own)
         {
-            RingStart.OnMessage(message, FirstCopies(own), RingReach.Neighbours, context);
+            RingFirstHop.OnMessage(message, FirstCopies(own), RingReach.Neighbours, context);
         }
         else if (message.Kind == GossipMessageKind.Announce)
         {
@@ -107,7 +107,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
     /// arrive.</summary>
     private static int FirstCopies(RumorRoute route) => 2 * route.Fanout;
 
-    private static TreePart NewTree() => new(new TreeOptions());
+    private static TreeForwarder NewTree() => new(new TreeOptions());
 
     private void Forward(
         in RumorHeader rumor, RumorRoute route, bool isOrigin, bool isLate, IGossipContext context)
@@ -126,13 +126,13 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
                 RingSuccessors.Send(payload, copies, RingReach.Neighbours, context);
                 if (route.Block == 0)
                 {
-                    RingStart.OnRumor(rumor, FirstCopies(route), route.ToValue(), context);
+                    RingFirstHop.OnRumor(rumor, FirstCopies(route), route.ToValue(), context);
                 }
 
                 break;
             case PlannedStrategy.Tree:
                 int announcements = RouteChoice.AnnouncementRings(rumor.PayloadBytes, context.Conditions);
-                TreePass pass = new(route.Fanout, announcements, route.ToValue(), isLate);
+                TreeForwarding pass = new(route.Fanout, announcements, route.ToValue(), isLate);
                 _tree!.Forward(rumor, pass, context);
                 break;
         }
@@ -151,7 +151,7 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
             return ChooseWithinBudget(rumor.PayloadBytes, isStream, canSendToAll: slice is null, context);
         }
 
-        return (_twins ??= new TwinChoice()).Choose(rumor.Id, slice.Value, context) is { } tree
+        return (_twins ??= new TwinTreeChoice()).Choose(rumor.Id, slice.Value, context) is { } tree
             ? RumorRoute.OfTwin(tree.Number)
             : ChooseWithinBudget(rumor.PayloadBytes, isStream, canSendToAll: true, context);
     }
@@ -173,13 +173,13 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
     private RumorRoute Choose(int payloadBytes, bool isStream, bool canSendToAll, IGossipContext context)
     {
         GossipConditions conditions = context.Conditions;
-        if (!ReferenceEquals(conditions, _base))
+        if (!ReferenceEquals(conditions, _conditions))
         {
-            _base = conditions;
-            _stream = conditions with { IsStream = true };
+            _conditions = conditions;
+            _streamConditions = conditions with { IsStream = true };
         }
 
         int members = Math.Max(1, context.MemberCount);
-        return RouteChoice.For(members, payloadBytes, isStream ? _stream : _base, fanout, canSendToAll);
+        return RouteChoice.For(members, payloadBytes, isStream ? _streamConditions : _conditions, fanout, canSendToAll);
     }
 }

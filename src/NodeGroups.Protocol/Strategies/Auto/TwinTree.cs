@@ -53,9 +53,9 @@ internal readonly record struct TwinTree(int Number)
     public bool AllInnerMembers(Func<NodeId, IGossipContext, bool> passes, IGossipContext context)
     {
         int origin = context.RingPosition(Ring, context.Self);
-        for (int place = 1; Children * place < context.MemberCount; place++)
+        for (int position = 1; Children * position < context.MemberCount; position++)
         {
-            if (!passes(MemberAt(place, origin, context), context))
+            if (!passes(MemberAt(position, origin, context), context))
             {
                 return false;
             }
@@ -75,10 +75,10 @@ internal readonly record struct TwinTree(int Number)
             return null;
         }
 
-        int place = (Children * ((members + (Direction * (self - start))) % members)) + child;
-        return place > 0 && place < members ? MemberAt(place, start, context) : null;
+        int position = (Children * ((members + (Direction * (self - start))) % members)) + child;
+        return position > 0 && position < members ? MemberAt(position, start, context) : null;
     }
 
-    private NodeId MemberAt(int place, int origin, IGossipContext context) =>
-        context.RingMember(Ring, (context.MemberCount + origin + (Direction * place)) % context.MemberCount);
+    private NodeId MemberAt(int position, int origin, IGossipContext context) =>
+        context.RingMember(Ring, (context.MemberCount + origin + (Direction * position)) % context.MemberCount);
 }

@@ -16,7 +16,7 @@ internal static class ZoneRelays
     /// Returns whether this node's rumors use relays. Large groups do not use them, because a relay needs a connection
     /// to each member of its zone.
     /// </summary>
-    public static bool Apply(IGossipContext context) =>
+    public static bool AppliesTo(IGossipContext context) =>
         context.Zones is { Far.Length: > 0 } && !GroupSize.LimitsDials(context.MemberCount);
 
     /// <summary>Sends this node's new rumor.</summary>
@@ -38,7 +38,7 @@ internal static class ZoneRelays
             SendToEach(zones.Near, payload, context);
         }
 
-        SendToEach(zones.Unplaced, payload, context);
+        SendToEach(zones.WithoutZone, payload, context);
     }
 
     /// <summary>Forwards a rumor to this node's zone if the origin has chosen this node as the relay.</summary>
@@ -81,14 +81,14 @@ internal static class ZoneRelays
         foreach (NodeId member in zone)
         {
             // Until this node has requested acknowledgements, no member is known to keep up.
-            int handicap = (context.IsSlow(member) ? 2 : 0) + (context.KeepsUp(member) ? 0 : 1);
-            if (handicap < best)
+            int penalty = (context.IsSlow(member) ? 2 : 0) + (context.KeepsUp(member) ? 0 : 1);
+            if (penalty < best)
             {
-                best = handicap;
+                best = penalty;
                 count = 0;
             }
 
-            if (handicap == best)
+            if (penalty == best)
             {
                 fittest[count++] = member;
             }

@@ -152,7 +152,7 @@ public static class GossipStrategies
         try
         {
             GossipStrategy? strategy = Gossip.StrategyTable.Create(name, text);
-            return text.IsEmpty ? strategy : null;
+            return text.IsFullyRead ? strategy : null;
         }
         catch (Exception exception) when (exception is FormatException or ArgumentException or OverflowException)
         {

@@ -23,20 +23,20 @@ namespace NodeGroups.Gossip;
 /// <param name="waits">The bounds of the waiting times.</param>
 internal sealed class AnnouncementTable(AnnouncementWaits waits)
 {
-    private const ulong AnswerBit = 1;
+    private const ulong ReplyBit = 1;
     private const ulong RepairBit = 2;
     private const ulong AwaitedBit = 4;
     private const int Limit = 16_384;
     private const int RequestLimit = 40;
-    private readonly Dictionary<(NodeId Origin, ulong Sequence), Announced> _announced = [];
+    private readonly Dictionary<(NodeId Origin, ulong Sequence), AnnouncedRumor> _announced = [];
     private LearnedDelay _lag = new(3, waits.Maximum);
-    private LearnedDelay _answer = new(8, waits.Maximum);
-    private bool _wasAnswered;
+    private LearnedDelay _replyDelay = new(8, waits.Maximum);
+    private bool _hasReplySample;
 
     /// <summary>
     /// Gets a value indicating whether so many rumors are missing that they are probably waiting in queues.
     /// </summary>
-    public bool AreManyAwaited => QueueTime.Of(_announced.Count) > TimeSpan.Zero;
+    public bool AreManyAwaited => QueueingDelay.Of(_announced.Count) > TimeSpan.Zero;
 
     /// <summary>Gets the current minimum wait for a late payload.</summary>
     public TimeSpan DelayIn(IGossipContext context) => DelayOf(waits.Arrival, context);
@@ -59,13 +59,13 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
             _announced.Clear();
         }
 
-        ref Announced entry =
+        ref AnnouncedRumor entry =
             ref CollectionsMarshal.GetValueRefOrAddDefault(_announced, KeyOf(rumor), out bool exists);
         entry.Add(announcer);
         if (!exists)
         {
             TimeSpan inTransit = (hopsLeft ?? 0) * MeanLatency(context);
-            entry.Since = context.Now + inTransit;
+            entry.ExpectedAt = context.Now + inTransit;
             context.SetTimer(rumor, hopsLeft is null ? TimeSpan.Zero : inTransit + DrawDelay(waits.Arrival, context));
         }
         else if (hopsLeft is null && entry.Requests == 0)
@@ -79,7 +79,7 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
     public bool TryChoose(in RumorId rumor, IGossipContext context, out NodeId announcer)
     {
         announcer = default;
-        ref Announced entry = ref CollectionsMarshal.GetValueRefOrNullRef(_announced, KeyOf(rumor));
+        ref AnnouncedRumor entry = ref CollectionsMarshal.GetValueRefOrNullRef(_announced, KeyOf(rumor));
         if (Unsafe.IsNullRef(ref entry))
         {
             return false;
@@ -133,26 +133,26 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
             return true;
         }
 
-        bool wasAnnounced = _announced.Remove(KeyOf(rumor.Id), out Announced entry);
-        bool isAnswer = wasAnnounced && entry.LastRequested == rumor.From;
+        bool wasAnnounced = _announced.Remove(KeyOf(rumor.Id), out AnnouncedRumor entry);
+        bool isReply = wasAnnounced && entry.LastRequested == rumor.From;
         ref ulong state = ref context.StateOf(rumor.Id);
-        if (isAnswer)
+        if (isReply)
         {
-            _answer.AddLag(context.Now - entry.RequestedAt);
-            _wasAnswered = true;
-            state = ((ulong)entry.Since.Ticks << 3) | AnswerBit;
+            _replyDelay.AddLag(context.Now - entry.RequestedAt);
+            _hasReplySample = true;
+            state = ((ulong)entry.ExpectedAt.Ticks << 3) | ReplyBit;
         }
         else if (rumor.IsRepair)
         {
-            state = wasAnnounced ? ((ulong)entry.Since.Ticks << 3) | RepairBit : RepairBit;
+            state = wasAnnounced ? ((ulong)entry.ExpectedAt.Ticks << 3) | RepairBit : RepairBit;
         }
         else if (wasAnnounced)
         {
-            _lag.AddLag(context.Now - entry.Since);
+            _lag.AddLag(context.Now - entry.ExpectedAt);
             state = entry.Requests > 0 ? AwaitedBit : 0;
         }
 
-        return isAnswer || !rumor.IsRepair;
+        return isReply || !rumor.IsRepair;
     }
 
     /// <summary>Records and classifies a duplicate payload.</summary>
@@ -188,13 +188,13 @@ internal sealed class AnnouncementTable(AnnouncementWaits waits)
         TimeSpan shortest = least.In(context);
         shortest = shortest < waits.Minimum ? waits.Minimum : shortest > waits.Maximum ? waits.Maximum : shortest;
         TimeSpan lag = _lag.AtLeast(shortest);
-        TimeSpan answer = _answer.AtLeast(shortest);
-        return _wasAnswered && answer < lag ? answer : lag;
+        TimeSpan answer = _replyDelay.AtLeast(shortest);
+        return _hasReplySample && answer < lag ? answer : lag;
     }
 
     private TimeSpan DrawDelay(LatencyMultiple least, IGossipContext context)
     {
-        TimeSpan delay = TimeSpan.Min(DelayOf(least, context) + QueueTime.Of(_announced.Count), waits.Maximum);
+        TimeSpan delay = TimeSpan.Min(DelayOf(least, context) + QueueingDelay.Of(_announced.Count), waits.Maximum);
         return delay + TimeSpan.FromTicks((long)(delay.Ticks * waits.Jitter * context.NextRandom(1024) / 1024));
     }
 }

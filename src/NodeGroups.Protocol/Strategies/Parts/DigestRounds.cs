@@ -6,7 +6,7 @@ namespace NodeGroups.Gossip;
 /// </summary>
 internal sealed class DigestRounds(TimeSpan interval)
 {
-    private readonly DrawnPeers _peers = new();
+    private readonly PeerSampleBuffer _peers = new();
     private int _remaining;
 
     /// <summary>Starts the rounds, or restarts their count.</summary>

@@ -17,7 +17,7 @@ internal sealed class HeldAnnouncements
     public const ulong Every = 32;
 
     private const int Limit = 1024;
-    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_holdDelay = TimeSpan.FromMilliseconds(20);
     private readonly Dictionary<NodeId, RumorHeader> _latest = [];
 
     /// <summary>
@@ -43,7 +43,7 @@ internal sealed class HeldAnnouncements
 
         if (_latest.Count == 0)
         {
-            context.ScheduleRound(s_pause);
+            context.ScheduleRound(s_holdDelay);
         }
 
         ref RumorHeader latest = ref CollectionsMarshal.GetValueRefOrAddDefault(_latest, rumor.Id.Origin, out _);

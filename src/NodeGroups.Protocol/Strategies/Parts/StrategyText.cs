@@ -37,7 +37,7 @@ internal sealed class StrategyText
         (_written, _described) = (written, described);
 
     /// <summary>Gets a value indicating whether all parameters of the text have been read.</summary>
-    public bool IsEmpty
+    public bool IsFullyRead
     {
         get
         {

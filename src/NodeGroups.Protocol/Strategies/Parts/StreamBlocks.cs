@@ -20,23 +20,23 @@ internal sealed class StreamBlocks
     /// The smallest step of flow control. An overloaded origin publishes this many rumors between two waits.
     /// </summary>
     private const int Burst = 8;
-    private static readonly TimeSpan s_longestHold = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_span = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_longestPauseDuration = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_blockDuration = TimeSpan.FromMilliseconds(100);
     private MonotonicTime _started;
     private int _count;
-    private uint _size;
+    private uint _sizeLog2;
 
     /// <summary>Returns whether a route marks its rumor as part of a block.</summary>
-    public static bool IsIn(uint route) => SizeOf(route) > 0;
+    public static bool IsIn(uint route) => SizeLog2Of(route) > 0;
 
     /// <summary>Computes the hash that selects the rings of a rumor.</summary>
     public static ulong HashOf(in RumorId rumor, ulong route) =>
-        RumorHash.Of(rumor with { Sequence = rumor.Sequence >> SizeOf(route) });
+        RumorHash.Of(rumor with { Sequence = rumor.Sequence >> SizeLog2Of(route) });
 
     /// <summary>Counts how many of the consecutive rumors are in the same block as the first.</summary>
     public static int CountInBlock(in RumorHeader first, int count)
     {
-        int size = 1 << SizeOf(first.Route);
+        int size = 1 << SizeLog2Of(first.Route);
         return Math.Min(count, size - (int)(first.Id.Sequence % (ulong)size));
     }
 
@@ -45,29 +45,29 @@ internal sealed class StreamBlocks
     public uint Add(IGossipContext context)
     {
         TimeSpan passed = context.Now - _started;
-        if (passed >= s_span)
+        if (passed >= s_blockDuration)
         {
             // An overloaded origin publishes in bursts with long pauses, and needs its blocks most.
-            int before = passed < s_longestHold && 1 << (int)_size >= Burst ? 1 << ((int)_size - 1) : 0;
-            Resize(Math.Max(before, passed < (_count < Burst ? 2 * s_span : s_longestHold) ? _count : 0), context);
+            int before = passed < s_longestPauseDuration && 1 << (int)_sizeLog2 >= Burst ? 1 << ((int)_sizeLog2 - 1) : 0;
+            Resize(Math.Max(before, passed < (_count < Burst ? 2 * s_blockDuration : s_longestPauseDuration) ? _count : 0), context);
             (_started, _count) = (context.Now, 0);
         }
 
-        if (++_count % Burst == 0 && _count >> (int)_size > 1)
+        if (++_count % Burst == 0 && _count >> (int)_sizeLog2 > 1)
         {
             Resize(_count, context);
         }
 
-        return _size << RumorRoute.BlockPosition;
+        return _sizeLog2 << RumorRoute.BlockPosition;
     }
 
     /// <summary>Stops using blocks after a join, until the new members have replied that they support blocks.</summary>
-    public void OnViewChanged(GroupViewChange change) => _size = change.Joined.Count > 0 ? 0 : _size;
+    public void OnViewChanged(GroupViewChange change) => _sizeLog2 = change.Joined.Count > 0 ? 0 : _sizeLog2;
 
-    private static int SizeOf(ulong route) => (int)((route >> RumorRoute.BlockPosition) & RumorRoute.BlockLimit);
+    private static int SizeLog2Of(ulong route) => (int)((route >> RumorRoute.BlockPosition) & RumorRoute.BlockLimit);
 
     private void Resize(int rumors, IGossipContext context) =>
-        _size = rumors >= FewRumors && !GroupSize.HasReceiptsOfNeighboursOnly(context.MemberCount)
+        _sizeLog2 = rumors >= FewRumors && !GroupSize.HasAcksOfNeighboursOnly(context.MemberCount)
             && context.DoAllKnowStreams()
             ? Math.Min((uint)BitOperations.Log2((uint)rumors), RumorRoute.BlockLimit)
             : 0;

@@ -30,7 +30,7 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
     private readonly NodeId[] _neighbours = new NodeId[2 * options.Rings];
     private readonly AnnouncementTable _announced =
         new(new AnnouncementWaits(s_wait, s_wait, Jitter: 0.5, options.MinimumGraftDelay, options.MaximumGraftDelay));
-    private readonly RumorPace _pace = new();
+    private readonly RumorRateSampler _sampler = new();
     private readonly HeldAnnouncements _held = new();
     private MonotonicTime _lastGraft;
 
@@ -39,21 +39,21 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
 
     public int CountAlike(in RumorHeader first, int count, IGossipContext context)
     {
-        count = _pace.CountUntilSelected(first.Id, count, GraftDelayIn(context));
+        count = _sampler.CountUntilSelected(first.Id, count, GraftDelayIn(context));
         return HeldAnnouncements.CountUntilAnnouncement(first.Id, _announced.CountUntilAnnounced(first.Id, count));
     }
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {
-        _pace.OnRumors(context.RunLength, context.Now);
+        _sampler.OnRumors(context.RunLength, context.Now);
         bool isOnRoute = _announced.Complete(rumor, context);
         if (isOnRoute && rumor.From != context.Self)
         {
-            MendLink(rumor.From, rumor.Id, context);
+            MakeLinkEager(rumor.From, rumor.Id, context);
         }
 
         // An overloaded node receives new rumors slowly, but announcing each rumor would overload its neighbours too.
-        bool isHeld = (_pace.IsFast || _announced.AreManyAwaited) && !ChangesLinks(rumor.Id, context) && _held.TryHold(rumor, context);
+        bool isHeld = (_sampler.IsFast || _announced.AreManyAwaited) && !ChangesLinks(rumor.Id, context) && _held.TryHold(rumor, context);
         Forward(rumor.Id, rumor.From, rumor.Hops, isOnRoute, context, isHeld);
     }
 
@@ -98,10 +98,10 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
         (context.StateOf(neighbour) & LazyBit) != 0;
 
     private bool ChangesLinks(in RumorId rumor, IGossipContext context) =>
-        _pace.IsSelected(rumor, GraftDelayIn(context));
+        _sampler.IsSelected(rumor, GraftDelayIn(context));
 
     /// <summary>Makes a link eager on both sides if the first copy of a selected rumor arrived on it.</summary>
-    private void MendLink(NodeId from, in RumorId rumor, IGossipContext context)
+    private void MakeLinkEager(NodeId from, in RumorId rumor, IGossipContext context)
     {
         if (IsLazy(from, context) && ChangesLinks(rumor, context))
         {
@@ -130,7 +130,7 @@ internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware
         switch (_announced.OnDuplicate(payload, context))
         {
             case DuplicateKind.FirstOnRoute:
-                MendLink(from, payload.Rumor, context);
+                MakeLinkEager(from, payload.Rumor, context);
                 Forward(payload.Rumor, from, payload.Hops, isOnRoute: true, context);
                 break;
             case DuplicateKind.Redundant when ChangesLinks(payload.Rumor, context):

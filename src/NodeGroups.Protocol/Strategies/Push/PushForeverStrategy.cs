@@ -12,7 +12,7 @@ namespace NodeGroups.Gossip;
 internal sealed class PushForeverStrategy(PushForeverOptions options) : IRepeatsCopies
 {
     private readonly HotRumorList _hot = new();
-    private readonly DrawnPeers _peers = new();
+    private readonly PeerSampleBuffer _peers = new();
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
     {
@@ -46,5 +46,5 @@ internal sealed class PushForeverStrategy(PushForeverOptions options) : IRepeats
     }
 
     private void Send(in RumorId rumor, IGossipContext context) =>
-        _peers.Send(FanoutInUse.PeersOf(options.Fanout, context), GossipMessage.Payload(rumor), context);
+        _peers.Send(EffectiveFanout.PeersOf(options.Fanout, context), GossipMessage.Payload(rumor), context);
 }

@@ -9,8 +9,8 @@ namespace NodeGroups.Gossip;
 /// </remarks>
 internal sealed class PushStrategy(Fanout? fanout) : IRunAware
 {
-    private static readonly TimeSpan s_kept = TimeSpan.FromMilliseconds(10);
-    private readonly DrawnPeers _peers = new();
+    private static readonly TimeSpan s_reuseDuration = TimeSpan.FromMilliseconds(10);
+    private readonly PeerSampleBuffer _peers = new();
     private MonotonicTime _drawn;
     private int _count = -1;
 
@@ -23,8 +23,8 @@ internal sealed class PushStrategy(Fanout? fanout) : IRunAware
             return;
         }
 
-        int count = FanoutInUse.PeersOf(fanout, context);
-        if (count != _count || context.Now - _drawn >= s_kept)
+        int count = EffectiveFanout.PeersOf(fanout, context);
+        if (count != _count || context.Now - _drawn >= s_reuseDuration)
         {
             _peers.Draw(count, context);
             (_count, _drawn) = (count, context.Now);

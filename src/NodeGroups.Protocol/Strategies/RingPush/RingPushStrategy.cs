@@ -6,7 +6,7 @@ namespace NodeGroups.Gossip;
 /// </summary>
 /// <remarks>
 /// All nodes compute the same rings, so each member is the target of exactly as many nodes as the fan-out, and no
-/// member is missed by chance. The origin's copies are acknowledged (see <see cref="RingStart"/>), except in a fast
+/// member is missed by chance. The origin's copies are acknowledged (see <see cref="RingFirstHop"/>), except in a fast
 /// stream, where the next rumor reveals a gap.
 /// </remarks>
 internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
@@ -23,12 +23,12 @@ internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
             return;
         }
 
-        int rings = FanoutInUse.RingsOf(fanout, context);
+        int rings = EffectiveFanout.RingsOf(fanout, context);
         uint route = rumor.From == context.Self ? _blocks.Add(context) : rumor.Route;
         RingSuccessors.Send(GossipMessage.Payload(rumor.Id) with { Route = route }, rings, RingReach.Anywhere, context);
         if (!StreamBlocks.IsIn(route))
         {
-            RingStart.OnRumor(rumor, rings, route, context);
+            RingFirstHop.OnRumor(rumor, rings, route, context);
         }
     }
 
@@ -36,7 +36,7 @@ internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
     {
         if (message.Rumor.Origin == context.Self)
         {
-            RingStart.OnMessage(message, FanoutInUse.RingsOf(fanout, context), RingReach.Anywhere, context);
+            RingFirstHop.OnMessage(message, EffectiveFanout.RingsOf(fanout, context), RingReach.Anywhere, context);
         }
     }
 

@@ -53,7 +53,7 @@ internal static class RingSuccessors
         for (int i = first; i < end; i++)
         {
             (int ring, int step) = reach == RingReach.Neighbours && GroupSize.TalksToNeighbours(count)
-                ? Neighbours.WayOf(hash, i, count)
+                ? Neighbours.OffsetOf(hash, i, count)
                 : ((int)((hash + (ulong)i) % (ulong)context.RingCount),
                     StepOf(DeterministicRandom.Mix(hash + (ulong)i), count));
             int position = context.RingPosition(ring, context.Self);

@@ -10,7 +10,7 @@ namespace NodeGroups.Gossip;
 internal struct FeedbackLag
 {
     /// <summary>A lag decays linearly, and reaches zero after this multiple of its length.</summary>
-    private const int Memory = 8;
+    private const int DecayFactor = 8;
 
     /// <summary>
     /// The longest lag that counts. Later feedback comes from a member that was paused, and does not indicate a queue.
@@ -20,7 +20,7 @@ internal struct FeedbackLag
     private MonotonicTime _forgottenAt;
 
     public void Record(TimeSpan lag, MonotonicTime now) =>
-        _forgottenAt = MonotonicTime.Max(_forgottenAt, now + (Memory * TimeSpan.Min(lag, s_longest)));
+        _forgottenAt = MonotonicTime.Max(_forgottenAt, now + (DecayFactor * TimeSpan.Min(lag, s_longest)));
 
-    public readonly TimeSpan FindAt(MonotonicTime now) => (_forgottenAt - now) / Memory;
+    public readonly TimeSpan FindAt(MonotonicTime now) => (_forgottenAt - now) / DecayFactor;
 }

@@ -24,7 +24,7 @@ internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IR
     private const ulong ContactMask = 0xFFFFFFUL << 8;
     private const ulong OneRound = 1UL << 32;
     private readonly HotRumorList _hot = new();
-    private readonly DrawnPeers _peers = new();
+    private readonly PeerSampleBuffer _peers = new();
     private FeedbackLag _lag;
 
     public void OnRumor(in RumorHeader rumor, IGossipContext context)
@@ -112,7 +112,7 @@ internal sealed class RumorMongeringStrategy(RumorMongeringOptions options) : IR
 
         state = (state & ~FeedbackBit) + OneRound;
         GossipMessage payload = GossipMessage.Payload(rumor);
-        foreach (NodeId peer in _peers.Draw(FanoutInUse.PeersOf(options.Fanout, context), context))
+        foreach (NodeId peer in _peers.Draw(EffectiveFanout.PeersOf(options.Fanout, context), context))
         {
             if ((state & HotBit) == 0)
             {

@@ -12,7 +12,7 @@ namespace NodeGroups.Gossip;
 /// </remarks>
 internal sealed class TreeStrategy(TreeOptions options) : IRunAware
 {
-    private readonly TreePart _tree = new(options);
+    private readonly TreeForwarder _tree = new(options);
     private readonly StreamBlocks _blocks = new();
 
     public int CountAlike(in RumorHeader first, int count, IGossipContext context) =>
@@ -22,7 +22,7 @@ internal sealed class TreeStrategy(TreeOptions options) : IRunAware
     {
         bool isLate = _tree.Complete(rumor, context);
         uint route = rumor.From == context.Self ? _blocks.Add(context) : rumor.Route;
-        _tree.Forward(rumor, new TreePass(Children(context), options.AnnouncementRings, route, isLate), context);
+        _tree.Forward(rumor, new TreeForwarding(Children(context), options.AnnouncementRings, route, isLate), context);
     }
 
     public void OnMessage(NodeId from, in GossipMessage message, IGossipContext context) =>

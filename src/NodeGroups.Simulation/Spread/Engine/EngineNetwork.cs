@@ -12,7 +12,7 @@ internal sealed class EngineNetwork
     private readonly EngineGroup _group;
     private readonly LatencyTable _latency;
     private readonly uint _lossBits;
-    private readonly bool _hasChance;
+    private readonly bool _isRandom;
     private readonly int _live;
     private readonly long _payloadBytes;
     private readonly double _ticksPerByte;
@@ -27,7 +27,7 @@ internal sealed class EngineNetwork
         _latency = new LatencyTable(options.Latency ?? SpreadLatency.Constant);
         LearnedLatency = _latency.Learned(options.Engine.MeanLatency);
         _lossBits = RoundKernel.LossBitsOf(options.Loss);
-        _hasChance = _lossBits != 0 || !_latency.IsFixed;
+        _isRandom = _lossBits != 0 || !_latency.IsFixed;
         _live = options.Live;
         _payloadBytes = Sizes.Header + options.PayloadBytes;
         if (options.Engine.UploadBytesPerSecond is { } upload)
@@ -100,7 +100,7 @@ internal sealed class EngineNetwork
         }
 
         // The lower half of the bits decides on the loss, the upper ones on the latency.
-        ulong bits = _hasChance ? _group.Random.Next() : 0;
+        ulong bits = _isRandom ? _group.Random.Next() : 0;
         if ((uint)bits < _lossBits)
         {
             return false;

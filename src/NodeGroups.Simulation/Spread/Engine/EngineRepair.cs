@@ -49,20 +49,20 @@ internal sealed class EngineRepair(
     {
         if (IsOn && group.MemberCount > 1)
         {
-            Change(node).Schedule.OnRumor(hops, group.MemberCount, clock.Time);
+            GetForUpdate(node).Schedule.OnRumor(hops, group.MemberCount, clock.Time);
         }
 
         _latest[node] = isRepair ? _latest[node] : slot.Rumor + 1;
     }
 
     public void OnRequest(int node, RumorSlot slot, int target) =>
-        Change(node).Missing.OnRequested(slot.Id.Origin, slot.Id.Sequence, group.IdOf(target), clock.Time);
+        GetForUpdate(node).Missing.OnRequested(slot.Id.Origin, slot.Id.Sequence, group.IdOf(target), clock.Time);
 
     public void OnAnnounced(int node, RumorSlot slot, int from)
     {
         if (IsOn)
         {
-            Change(node).Missing.AddAnnounced(slot.Id.Origin, slot.Id.Sequence, group.IdOf(from), clock.Time);
+            GetForUpdate(node).Missing.AddAnnounced(slot.Id.Origin, slot.Id.Sequence, group.IdOf(from), clock.Time);
         }
     }
 
@@ -70,7 +70,7 @@ internal sealed class EngineRepair(
     {
         if (_nodes[node] is not null)
         {
-            Change(node).Schedule.OnDeparture(clock.Time);
+            GetForUpdate(node).Schedule.OnDeparture(clock.Time);
         }
     }
 
@@ -81,8 +81,8 @@ internal sealed class EngineRepair(
     {
         for (int missing = rumors.FirstInGap(node, rumor); missing < rumor; missing += options.Engine.Senders)
         {
-            RumorId id = rumors.NameOf(missing);
-            Change(node).Missing.Add(id.Origin, id.Sequence, group.IdOf(from), clock.Time);
+            RumorId id = rumors.IdOf(missing);
+            GetForUpdate(node).Missing.Add(id.Origin, id.Sequence, group.IdOf(from), clock.Time);
         }
     }
 
@@ -99,21 +99,21 @@ internal sealed class EngineRepair(
         int node = digest.Target;
         ulong retained = rumors.UnchangedSince(digest.Rumor);
         ulong missing = digest.Value & ~rumors.HeldBy(node) & retained;
-        bool isNews = false;
+        bool hasNewMissing = false;
         if (digest.Kind == NodeEventKind.Digest)
         {
-            OnOpening(node);
+            OnDigestRequest(node);
         }
 
         while (missing != 0)
         {
             RumorId id = rumors.TakeLowest(ref missing).Id;
-            isNews |= Change(node).Missing.Add(id.Origin, id.Sequence, group.IdOf(digest.Source), clock.Time);
+            hasNewMissing |= GetForUpdate(node).Missing.Add(id.Origin, id.Sequence, group.IdOf(digest.Source), clock.Time);
         }
 
-        if (isNews && IsOn)
+        if (hasNewMissing && IsOn)
         {
-            Change(node).Schedule.OnDifference(clock.Time);
+            GetForUpdate(node).Schedule.OnDifference(clock.Time);
         }
 
         ulong more = rumors.HeldBy(node) & rumors.UnchangedSince(rumors.Published - 1) & ~(digest.Value & retained);
@@ -128,7 +128,7 @@ internal sealed class EngineRepair(
         int node = pull.Target;
         if (IsOn)
         {
-            Change(node).Schedule.OnDifference(clock.Time);
+            GetForUpdate(node).Schedule.OnDifference(clock.Time);
         }
 
         ulong held = pull.Value & rumors.HeldBy(node) & rumors.UnchangedSince(pull.Rumor);
@@ -161,7 +161,7 @@ internal sealed class EngineRepair(
     public void Wake(int node)
     {
         _wakes--;
-        NodeRepair repair = Change(node);
+        NodeRepair repair = GetForUpdate(node);
         if (repair.WakeAt != clock.Tick)
         {
             return;
@@ -203,14 +203,14 @@ internal sealed class EngineRepair(
     /// <summary>
     /// Returns a node's repair state for modification, so that <see cref="UpdateWake"/> reschedules the node.
     /// </summary>
-    private NodeRepair Change(int node)
+    private NodeRepair GetForUpdate(int node)
     {
         _isChanged = true;
         return _nodes[node] ??= new NodeRepair(options.Engine.Gossip, _delays, _random);
     }
 
     /// <summary>Records a digest that is not a reply. Such a digest never makes repair due earlier.</summary>
-    private void OnOpening(int node) => (_nodes[node] ?? Change(node)).Schedule.OnDigest();
+    private void OnDigestRequest(int node) => (_nodes[node] ?? GetForUpdate(node)).Schedule.OnDigest();
 
     private void RequestMissing(int node, NodeRepair repair)
     {
@@ -282,7 +282,7 @@ internal sealed class EngineRepair(
                 {
                     if (happening.Kind == NodeEventKind.Digest)
                     {
-                        OnOpening(happening.Target);
+                        OnDigestRequest(happening.Target);
                     }
                 }
             }
@@ -293,15 +293,15 @@ internal sealed class EngineRepair(
     /// <remarks>Where the protocol draws among open connections, any live node is drawn.</remarks>
     private int FindPartner(int node, ulong round)
     {
-        if (RepairPartner.IsAnyConnected(round, isRetaining: rumors.HeldBy(node) != 0, group.MemberCount)
+        if (RepairPartnerRule.IsAnyConnected(round, isRetaining: rumors.HeldBy(node) != 0, group.MemberCount)
             && options.Live > 1)
         {
             int other = (int)group.Random.Below((uint)options.Live - 1);
             return other < node ? other : other + 1;
         }
 
-        RepairPartner partner = new(group.IdOf(node), rumors.NameOf(_latest[node] - 1), round);
-        (int ring, int offset) = partner.Place(group.MemberCount);
+        RepairPartnerRule partner = new(group.IdOf(node), rumors.IdOf(_latest[node] - 1), round);
+        (int ring, int offset) = partner.FindRingOffset(group.MemberCount);
         return group.Rings.MemberAt(ring, (group.Rings.PositionOf(ring, node) + offset) % group.MemberCount);
     }
 }

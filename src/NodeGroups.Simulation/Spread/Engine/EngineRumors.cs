@@ -42,7 +42,7 @@ internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, Eng
         Retire(rumor & 63, results);
         Published++;
         RumorSlot slot = _slots[rumor & 63] ??= new RumorSlot(options.Nodes);
-        slot.Begin(rumor, NameOf(rumor), clock.Tick);
+        slot.Begin(rumor, IdOf(rumor), clock.Tick);
         _incomplete++;
         return slot;
     }
@@ -73,7 +73,7 @@ internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, Eng
         return number < (ulong)Published ? (int)number : -1;
     }
 
-    public RumorId NameOf(int rumor) =>
+    public RumorId IdOf(int rumor) =>
         rumor < 0 ? new RumorId(EngineGroup.Name, default, 0)
         : Find(rumor)?.Id
             ?? new RumorId(EngineGroup.Name, group.IdOf(rumor % _senders), (ulong)(rumor / _senders) + 1);
@@ -140,9 +140,9 @@ internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, Eng
         }
     }
 
-    private void Retire(int place, Span<SpreadTrial> results)
+    private void Retire(int index, Span<SpreadTrial> results)
     {
-        if (_slots[place] is not { Rumor: >= 0 } slot)
+        if (_slots[index] is not { Rumor: >= 0 } slot)
         {
             return;
         }
@@ -156,7 +156,7 @@ internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, Eng
         }
 
         slot.End();
-        ulong others = ~(1UL << place);
+        ulong others = ~(1UL << index);
         for (int node = 0; node < _held.Length && !AreAllPublished; node++)
         {
             _held[node] &= others;

@@ -76,7 +76,7 @@ internal sealed class EngineTrial : TrialRunner
         if (_options.Engine.NoticedAfter is { } noticed && _options.Live < _options.Nodes)
         {
             long ahead = (long)Math.Round(Math.Min(noticed, 1e9) * LatencyTable.TicksPerUnit);
-            _clock.Events.Add(ahead, NodeEvent.At(0, NodeEventKind.Notice));
+            _clock.Events.Add(ahead, NodeEvent.At(0, NodeEventKind.RemoveDead));
         }
     }
 
@@ -107,7 +107,7 @@ internal sealed class EngineTrial : TrialRunner
                 break;
             case NodeEventKind.Timer:
                 _strategies.OnMessage(
-                    node, node, new GossipMessage(GossipMessageKind.Timer, _rumors.NameOf(happening.Rumor)));
+                    node, node, new GossipMessage(GossipMessageKind.Timer, _rumors.IdOf(happening.Rumor)));
                 break;
             case NodeEventKind.Round:
                 _strategies.OnRound(node);
@@ -175,7 +175,7 @@ internal sealed class EngineTrial : TrialRunner
             }
         }
 
-        GossipMessage message = new(kind, _rumors.NameOf(control.Rumor), control.Hops, control.Value);
+        GossipMessage message = new(kind, _rumors.IdOf(control.Rumor), control.Hops, control.Value);
         _strategies.OnMessage(node, control.Source, message);
     }
 

@@ -48,16 +48,16 @@ internal sealed class MemberStates(int nodes)
 
     private ref ulong Further(int node, int member)
     {
-        if (!_further.TryGetValue((node, member), out int place))
+        if (!_further.TryGetValue((node, member), out int index))
         {
-            place = _further.Count;
-            _further.Add((node, member), place);
-            if (place % ChunkLength == 0)
+            index = _further.Count;
+            _further.Add((node, member), index);
+            if (index % ChunkLength == 0)
             {
                 _chunks.Add(new ulong[ChunkLength]);
             }
         }
 
-        return ref _chunks[place / ChunkLength][place % ChunkLength];
+        return ref _chunks[index / ChunkLength][index % ChunkLength];
     }
 }

@@ -31,5 +31,5 @@ internal enum NodeEventKind : byte
     Repair,
 
     /// <summary>The dead nodes are removed from every view.</summary>
-    Notice,
+    RemoveDead,
 }

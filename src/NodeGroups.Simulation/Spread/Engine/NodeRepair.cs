@@ -33,7 +33,7 @@ internal sealed class NodeRepair
 
     /// <summary>Counts and skips the rounds until repair has slowed down to its idle interval.</summary>
     /// <param name="now">The current time.</param>
-    /// <param name="heard">The share of peers' digests that arrive here.</param>
-    public long CountRemaining(MonotonicTime now, double heard) =>
-        DigestEstimate.CountToIdle(Schedule, now, heard, lag: default, _settings, _random);
+    /// <param name="receivedShare">The share of peers' digests that arrive here.</param>
+    public long CountRemaining(MonotonicTime now, double receivedShare) =>
+        DigestEstimate.CountToIdle(Schedule, now, receivedShare, lag: default, _settings, _random);
 }

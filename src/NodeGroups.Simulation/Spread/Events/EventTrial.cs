@@ -15,7 +15,7 @@ internal sealed class EventTrial : TrialRunner
 {
     private const ulong Copy = 0;
     private const ulong Clock = 1;
-    private const ulong Question = 2;
+    private const ulong Request = 2;
     private const int HopLimit = (1 << 14) - 1;
     private const uint NodeMask = SpreadOptions.NodeLimit - 1;
 
@@ -31,7 +31,7 @@ internal sealed class EventTrial : TrialRunner
     private readonly int _fanout;
     private readonly bool _isPull;
     private readonly bool _hasClocks;
-    private readonly bool _hasChance;
+    private readonly bool _isRandom;
     private long _payloadSends;
     private long _controlSends;
     private int _lastHop;
@@ -43,7 +43,7 @@ internal sealed class EventTrial : TrialRunner
         _state = new RoundState(options.Nodes, options.Live);
         _latency = new LatencyTable(options.Latency ?? SpreadLatency.Constant);
         _lossBits = RoundKernel.LossBitsOf(options.Loss);
-        _hasChance = _lossBits != 0 || !_latency.IsFixed;
+        _isRandom = _lossBits != 0 || !_latency.IsFixed;
         _fanout = options.FanoutCount;
         _isPull = options.Strategy == SpreadStrategy.Pull;
         _hasClocks = _isPull || (options.Strategy == SpreadStrategy.Push && options.Mode == PushMode.Forever);
@@ -136,7 +136,7 @@ internal sealed class EventTrial : TrialRunner
                     Tick(node, ref random);
                     break;
                 default:
-                    Answer(node, (uint)(happening >> 24) & NodeMask, ref random);
+                    Reply(node, (uint)(happening >> 24) & NodeMask, ref random);
                     break;
             }
         }
@@ -204,19 +204,19 @@ internal sealed class EventTrial : TrialRunner
             _controlSends++;
             if (target < _state.Live && !IsLost(ref random))
             {
-                _wheel.Add(_latency.Draw(ref random), (Question << 62) | ((ulong)node << 24) | target);
+                _wheel.Add(_latency.Draw(ref random), (Request << 62) | ((ulong)node << 24) | target);
             }
         }
 
         SetClock(node, ref random);
     }
 
-    private void Answer(uint node, uint asker, ref RandomState random)
+    private void Reply(uint node, uint requester, ref RandomState random)
     {
         if (_state.IsInformed(node))
         {
             _sends![node]++;
-            Send(asker, 1, ref random);
+            Send(requester, 1, ref random);
         }
     }
 
@@ -227,7 +227,7 @@ internal sealed class EventTrial : TrialRunner
         if (target < _state.Live)
         {
             // The lower half of the bits decides on the loss, the upper ones on the latency.
-            ulong bits = _hasChance ? random.Next() : 0;
+            ulong bits = _isRandom ? random.Next() : 0;
             if ((uint)bits >= _lossBits)
             {
                 _wheel.Add(_latency.Draw(bits >> 48), ((ulong)hops << 48) | target);

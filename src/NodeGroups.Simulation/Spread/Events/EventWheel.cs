@@ -12,12 +12,12 @@ namespace NodeGroups.Simulation.Spread;
 internal sealed class EventWheel<T>
     where T : struct
 {
-    private const int TurnTicks = 4096;
+    private const int RotationTicks = 4096;
 
     /// <summary>The largest capacity that a tick's list keeps for the next rotation.</summary>
     private const int KeptLength = 65_536;
 
-    private readonly List<T>[] _slots = [.. Enumerable.Range(0, TurnTicks).Select(static _ => new List<T>())];
+    private readonly List<T>[] _slots = [.. Enumerable.Range(0, RotationTicks).Select(static _ => new List<T>())];
     private readonly List<(long Tick, T Event)> _later = [];
     private int _read;
 
@@ -26,7 +26,7 @@ internal sealed class EventWheel<T>
     /// <summary>Gets the number of events not yet taken.</summary>
     public int Count { get; private set; }
 
-    private List<T> Current => _slots[Now & (TurnTicks - 1)];
+    private List<T> Current => _slots[Now & (RotationTicks - 1)];
 
     /// <summary>Removes all events and goes back to tick 0.</summary>
     public void Reset()
@@ -49,13 +49,13 @@ internal sealed class EventWheel<T>
     public void Add(long ahead, in T happening)
     {
         Count++;
-        if (ahead >= TurnTicks)
+        if (ahead >= RotationTicks)
         {
             _later.Add((Now + ahead, happening));
             return;
         }
 
-        _slots[(Now + ahead) & (TurnTicks - 1)].Add(happening);
+        _slots[(Now + ahead) & (RotationTicks - 1)].Add(happening);
     }
 
     /// <summary>Advances to the first tick that has events, which can be the current tick.</summary>
@@ -71,12 +71,12 @@ internal sealed class EventWheel<T>
         {
             if (Count == _later.Count)
             {
-                Now = _later.Min(static later => later.Tick) & ~(TurnTicks - 1L);
-                FileLater();
+                Now = _later.Min(static later => later.Tick) & ~(RotationTicks - 1L);
+                DrainOverflow();
             }
-            else if ((++Now & (TurnTicks - 1)) == 0)
+            else if ((++Now & (RotationTicks - 1)) == 0)
             {
-                FileLater();
+                DrainOverflow();
             }
         }
 
@@ -101,14 +101,14 @@ internal sealed class EventWheel<T>
         return events;
     }
 
-    private void FileLater()
+    private void DrainOverflow()
     {
-        long end = Now + TurnTicks;
+        long end = Now + RotationTicks;
         foreach ((long tick, T happening) in _later)
         {
             if (tick < end)
             {
-                _slots[tick & (TurnTicks - 1)].Add(happening);
+                _slots[tick & (RotationTicks - 1)].Add(happening);
             }
         }
 

@@ -12,7 +12,7 @@ internal sealed class LatencyTable
     /// <summary>The number of ticks in one mean latency.</summary>
     public const int TicksPerUnit = 256;
 
-    private const int Places = 65_536;
+    private const int QuantileCount = 65_536;
     private const double LogNormalDeviation = 0.5;
     private readonly ushort[] _ticks;
     private readonly int _mask;
@@ -20,7 +20,7 @@ internal sealed class LatencyTable
     public LatencyTable(SpreadLatency latency)
     {
         bool isFixed = latency is SpreadLatency.None or SpreadLatency.Constant;
-        _ticks = new ushort[isFixed ? 1 : Places];
+        _ticks = new ushort[isFixed ? 1 : QuantileCount];
         _mask = _ticks.Length - 1;
         for (int i = 0; i < _ticks.Length; i++)
         {

@@ -37,7 +37,7 @@ internal sealed class ExchangeKernel(SpreadOptions options, RoundState state, bo
                 }
                 else
                 {
-                    Ask(caller, callee, ref random);
+                    Pull(caller, callee, ref random);
                 }
             }
         }
@@ -55,7 +55,7 @@ internal sealed class ExchangeKernel(SpreadOptions options, RoundState state, bo
         }
     }
 
-    private void Ask(uint caller, uint callee, ref RandomState random)
+    private void Pull(uint caller, uint callee, ref RandomState random)
     {
         ControlSends++;
         if (IsLost(ref random) || callee >= State.Live || !Knew(callee))

@@ -96,6 +96,6 @@ public static class RpcMethod
         string name, JsonSerializerOptions? options = null) =>
         new(
             name,
-            new JsonFormat<TRequest>(ReflectionJson.GetTypeInfo<TRequest>(options)) { IsFound = true },
-            new JsonFormat<TReply>(ReflectionJson.GetTypeInfo<TReply>(options)) { IsFound = true });
+            new JsonFormat<TRequest>(ReflectionJson.GetTypeInfo<TRequest>(options)) { IsFromResolver = true },
+            new JsonFormat<TReply>(ReflectionJson.GetTypeInfo<TReply>(options)) { IsFromResolver = true });
 }

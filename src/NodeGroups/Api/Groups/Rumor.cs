@@ -12,7 +12,7 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
 {
     /// <summary>The fields that few messages use. It is null if they all have their defaults, which saves
     /// memory.</summary>
-    private Rare? _rare;
+    private RareFields? _rare;
 
     /// <summary>Gets the node that published the message.</summary>
     public NodeId Origin => Id.Origin;
@@ -22,7 +22,7 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     public long DroppedBefore
     {
         get => _rare?.DroppedBefore ?? 0;
-        init => _rare = value == DroppedBefore ? _rare : Rare.OrNull((_rare ?? Rare.None) with { DroppedBefore = value });
+        init => _rare = value == DroppedBefore ? _rare : RareFields.OrNull((_rare ?? RareFields.None) with { DroppedBefore = value });
     }
 
     /// <summary>Gets how many messages from this message's publisher were lost since the subscription last received a
@@ -32,7 +32,7 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     public long LostBefore
     {
         get => _rare?.LostBefore ?? 0;
-        init => _rare = value == LostBefore ? _rare : Rare.OrNull((_rare ?? Rare.None) with { LostBefore = value });
+        init => _rare = value == LostBefore ? _rare : RareFields.OrNull((_rare ?? RareFields.None) with { LostBefore = value });
     }
 
     /// <summary>Gets a value indicating whether the message is known to have been published before this application
@@ -43,7 +43,7 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     public bool IsHistory
     {
         get => _rare?.IsHistory ?? false;
-        init => _rare = value == IsHistory ? _rare : Rare.OrNull((_rare ?? Rare.None) with { IsHistory = value });
+        init => _rare = value == IsHistory ? _rare : RareFields.OrNull((_rare ?? RareFields.None) with { IsHistory = value });
     }
 
     /// <summary>Gets the trace context of the activity that published the message. Use it as the parent of the activity
@@ -53,13 +53,13 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     public ActivityContext TraceContext
     {
         get => _rare?.TraceContext ?? default;
-        init => _rare = value == TraceContext ? _rare : Rare.OrNull((_rare ?? Rare.None) with { TraceContext = value });
+        init => _rare = value == TraceContext ? _rare : RareFields.OrNull((_rare ?? RareFields.None) with { TraceContext = value });
     }
 
-    private sealed record Rare(long DroppedBefore, long LostBefore, bool IsHistory, ActivityContext TraceContext)
+    private sealed record RareFields(long DroppedBefore, long LostBefore, bool IsHistory, ActivityContext TraceContext)
     {
-        public static Rare None { get; } = new(0, 0, false, default);
+        public static RareFields None { get; } = new(0, 0, false, default);
 
-        public static Rare? OrNull(Rare rare) => rare == None ? null : rare;
+        public static RareFields? OrNull(RareFields rare) => rare == None ? null : rare;
     }
 }

@@ -50,7 +50,7 @@ public static class Topic
     [RequiresUnreferencedCode(ReflectionJson.Message)]
     [RequiresDynamicCode(ReflectionJson.Message)]
     public static Topic<T> Create<T>(string name, JsonSerializerOptions? options = null) =>
-        new(name, new JsonFormat<T>(ReflectionJson.GetTypeInfo<T>(options)) { IsFound = true });
+        new(name, new JsonFormat<T>(ReflectionJson.GetTypeInfo<T>(options)) { IsFromResolver = true });
 }
 
 /// <summary>A topic of messages: a name and the messages' type. Immutable.</summary>

@@ -12,7 +12,7 @@ namespace NodeGroups;
 internal sealed class ConfiguredValues(
     IConfiguration section, IReadOnlyCollection<string> problems, ConfiguredValues? before)
 {
-    private static readonly char[] s_marks = ['.', ',', ';', ':'];
+    private static readonly char[] s_punctuation = ['.', ',', ';', ':'];
 
     /// <summary>Adds path and value to the problems that name a setting of the configuration.</summary>
     /// <param name="found">Problems such as <c>Gossip: Large: ChunkBytes must...</c>. The prefixes name nested options,
@@ -59,7 +59,7 @@ internal sealed class ConfiguredValues(
 
     private IConfigurationSection? Find(string[] parts, string rule)
     {
-        foreach (string word in rule.Split(' ').Select(static word => word.Trim(s_marks)))
+        foreach (string word in rule.Split(' ').Select(static word => word.Trim(s_punctuation)))
         {
             string name = word.Replace('.', ':');
             for (int depth = parts.Length; depth >= 0 && name.Length > 0 && char.IsAsciiLetterUpper(name[0]); depth--)

@@ -6,7 +6,7 @@ public abstract class LaunchedNode : IAsyncDisposable
 {
     /// <summary>How long to wait for a killed process to exit. A process that is blocked on a device may take longer,
     /// and its exit may never be reported.</summary>
-    private static readonly TimeSpan s_killLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_killTimeout = TimeSpan.FromSeconds(5);
 
     private Task? _killed;
 
@@ -38,6 +38,6 @@ public abstract class LaunchedNode : IAsyncDisposable
     /// <summary>Waits until the killed child has exited, but for a few seconds at most.</summary>
     internal Task WaitForKilledAsync() => _killed ??= WaitOnceAsync();
 
-    private async Task WaitOnceAsync() => await ((Task)Exited).WaitAsync(s_killLimit)
+    private async Task WaitOnceAsync() => await ((Task)Exited).WaitAsync(s_killTimeout)
         .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

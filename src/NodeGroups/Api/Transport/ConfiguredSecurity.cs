@@ -42,9 +42,9 @@ internal sealed class ConfiguredSecurity
     public ConfiguredSecurity(IConfigurationSection section, ConfiguredSecurity? before, string? folder = null)
     {
         _folder = folder;
-        EmptyPlaces =
+        EmptyPaths =
         [
-            .. before?.EmptyPlaces ?? [],
+            .. before?.EmptyPaths ?? [],
             .. s_sources.Select(section.GetSection)
                 .Where(static setting => setting.Value is { } text && string.IsNullOrWhiteSpace(text))
                 .Select(static setting => setting.Path),
@@ -65,7 +65,7 @@ internal sealed class ConfiguredSecurity
     public IReadOnlyList<string> Problems => _problems;
 
     /// <summary>Gets the paths of key and file settings that are present but empty.</summary>
-    public IReadOnlyList<string> EmptyPlaces { get; }
+    public IReadOnlyList<string> EmptyPaths { get; }
 
     /// <summary>Reports unknown settings, because a misspelt name must not leave a node unencrypted.</summary>
     private void FindMistakes(IConfigurationSection section)

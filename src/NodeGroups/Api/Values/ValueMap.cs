@@ -29,7 +29,7 @@ public static class ValueMap
     [RequiresUnreferencedCode(ReflectionJson.Message)]
     [RequiresDynamicCode(ReflectionJson.Message)]
     public static ValueMap<T> Create<T>(string name, JsonSerializerOptions? options = null) =>
-        new(name, new JsonFormat<T>(ReflectionJson.GetTypeInfo<T>(options)) { IsFound = true });
+        new(name, new JsonFormat<T>(ReflectionJson.GetTypeInfo<T>(options)) { IsFromResolver = true });
 
     /// <exception cref="ArgumentException">Applications cannot give a map this name.</exception>
     internal static void ThrowIfInvalidName(string name)

@@ -25,12 +25,12 @@ internal static class CacheToolMethods
         LibraryHandlers.Add(
             handlers,
             Survey,
-            (query, _, cancellationToken) => new CacheInquiry(context, query.Name).SurveyAsync(cancellationToken),
+            (query, _, cancellationToken) => new CacheSurveyor(context, query.Name).SurveyAsync(cancellationToken),
             context.MembersAndTools);
         LibraryHandlers.Add(
             handlers,
             Clear,
-            (clearing, _, cancellationToken) => new CacheInquiry(context, clearing.Name).ClearAsync(clearing.Prefix, cancellationToken),
+            (clearing, _, cancellationToken) => new CacheSurveyor(context, clearing.Name).ClearAsync(clearing.Prefix, cancellationToken),
             context.MembersAndTools);
     }
 }

@@ -13,7 +13,7 @@ internal static class ChannelLimits
     public const int LaggingQueueBytes = 4 * QueueBytes;
 
     /// <summary>The queue size at which senders wait for a responsive member.</summary>
-    public const int PacingBytes = 1 << 20;
+    public const int BackpressureBytes = 1 << 20;
 
     /// <summary>The limit for sends that wait for queue space. Only senders that do not await their sends reach
     /// it.</summary>
@@ -22,11 +22,11 @@ internal static class ChannelLimits
     public const int BatchBytes = 64 << 10;
 
     /// <summary>The maximum number of batches in flight to a member.</summary>
-    public const int BatchesUnderway = PacingBytes / BatchBytes;
+    public const int BatchesInFlight = BackpressureBytes / BatchBytes;
 
     /// <summary>The maximum number of batches, from all senders, that wait for earlier batches. Each occupies a handler
     /// slot, and a blocked receiver must leave slots for other channels.</summary>
-    public const int EarlyBatches = 3 * BatchesUnderway;
+    public const int EarlyBatches = 3 * BatchesInFlight;
 
     /// <summary>The most links to nodes outside the view that greetings can cause.</summary>
     public const int UnknownNodes = 1024;
@@ -34,20 +34,20 @@ internal static class ChannelLimits
     /// <summary>The maximum number of members that the reply to a greeting lists.</summary>
     public const int NewMembers = 32;
 
-    public static TimeSpan Call => TimeSpan.FromSeconds(1);
+    public static TimeSpan CallTimeout => TimeSpan.FromSeconds(1);
 
     /// <summary>Gets the time without progress after which senders no longer wait for a member.</summary>
-    public static TimeSpan Stall => TimeSpan.FromSeconds(2);
+    public static TimeSpan StallTimeout => TimeSpan.FromSeconds(2);
 
     /// <summary>Gets how long opening a channel waits for the replies to its greetings.</summary>
-    public static TimeSpan Greeting => TimeSpan.FromSeconds(3);
+    public static TimeSpan GreetingTimeout => TimeSpan.FromSeconds(3);
 
     /// <summary>Gets how long a closing channel keeps sending its queued messages.</summary>
-    public static TimeSpan HandOver => TimeSpan.FromSeconds(4);
+    public static TimeSpan CloseTimeout => TimeSpan.FromSeconds(4);
 
     /// <summary>Gets how long the sender of a greeting counts as a member before it appears in the view.</summary>
-    public static TimeSpan Arrival => TimeSpan.FromSeconds(5);
+    public static TimeSpan ArrivalTimeout => TimeSpan.FromSeconds(5);
 
     /// <summary>Gets how long a queue outlives its member's failure.</summary>
-    public static TimeSpan Absence => TimeSpan.FromSeconds(60);
+    public static TimeSpan AbsenceTimeout => TimeSpan.FromSeconds(60);
 }

@@ -13,11 +13,11 @@ internal enum ChannelRequestKind
 
     /// <summary>A pipelined batch, sent before its predecessor is acknowledged. The receiver waits for the predecessor
     /// instead of reporting a gap. Release 0.1.1443 does not support this kind.</summary>
-    FollowingBatch = 3,
+    PipelinedBatch = 3,
 }
 
 /// <summary>The status in the reply to a channel request. The numbers are on the wire.</summary>
-internal enum ChannelAnswer
+internal enum ChannelReplyStatus
 {
     Open = 0,
 
@@ -47,18 +47,18 @@ internal sealed record ChannelRequest(
     ulong Sequence,
     ReadOnlyMemory<byte> Body)
 {
-    public bool IsBatch => Kind is ChannelRequestKind.Batch or ChannelRequestKind.FollowingBatch;
+    public bool IsBatch => Kind is ChannelRequestKind.Batch or ChannelRequestKind.PipelinedBatch;
 }
 
 /// <summary>The reply to a <see cref="ChannelRequest"/>, which acknowledges the batches received so far.</summary>
-/// <param name="Answer">The status.</param>
+/// <param name="Status">The status.</param>
 /// <param name="Token">The token of the replying end; 0 if it has no link.</param>
 /// <param name="Expected">The number of the next expected batch.</param>
 /// <param name="Progress">The number of parts read, which shows that a slow receiver is not stuck.</param>
 /// <param name="NewMembers">After a greeting, the members whose links are new; otherwise null.</param>
 internal sealed record ChannelReply(
-    ChannelAnswer Answer, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null)
+    ChannelReplyStatus Status, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null)
 {
     /// <summary>Gets whether the node accepts pipelined batches. Only replies to greetings set it.</summary>
-    public bool AllowsFollowing { get; init; }
+    public bool AllowsPipelining { get; init; }
 }

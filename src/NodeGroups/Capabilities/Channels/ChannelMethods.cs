@@ -60,7 +60,7 @@ internal static class ChannelMethods
         private static bool IsValid(ChannelRequestKind kind, ReadOnlyMemory<byte> body) => kind switch
         {
             ChannelRequestKind.Greeting => NameRules.IsValid(Encoding.ASCII.GetString(body.Span)),
-            ChannelRequestKind.Batch or ChannelRequestKind.FollowingBatch => BatchPart.AreValid(body),
+            ChannelRequestKind.Batch or ChannelRequestKind.PipelinedBatch => BatchPart.AreValid(body),
             _ => kind == ChannelRequestKind.Goodbye,
         };
     }
@@ -72,11 +72,11 @@ internal static class ChannelMethods
             NodeId[] newMembers = value.NewMembers ?? [];
             Span<byte> buffer = stackalloc byte[33 + (newMembers.Length * NodeId.SizeInBytes)];
             WireWriter writer = new(buffer);
-            writer.WriteByte((byte)value.Answer);
+            writer.WriteByte((byte)value.Status);
             writer.WriteVarint(value.Token);
             writer.WriteVarint(value.Expected);
             writer.WriteVarint(value.Progress);
-            if (newMembers.Length > 0 || value.AllowsFollowing)
+            if (newMembers.Length > 0 || value.AllowsPipelining)
             {
                 writer.WriteByte((byte)newMembers.Length);
                 foreach (NodeId member in newMembers)
@@ -84,7 +84,7 @@ internal static class ChannelMethods
                     writer.WriteId(member);
                 }
 
-                writer.WriteByte(value.AllowsFollowing ? (byte)1 : (byte)0);
+                writer.WriteByte(value.AllowsPipelining ? (byte)1 : (byte)0);
             }
 
             return buffer[..writer.Position].ToArray();
@@ -93,12 +93,12 @@ internal static class ChannelMethods
         public override bool TryRead(ReadOnlyMemory<byte> payload, [MaybeNull] out ChannelReply value)
         {
             WireReader reader = new(payload, position: 0, names: null, copiesPayload: false);
-            value = reader.TryReadByte(out byte answer) && answer <= (byte)ChannelAnswer.Closed
+            value = reader.TryReadByte(out byte answer) && answer <= (byte)ChannelReplyStatus.Closed
                 && reader.TryReadVarint(out ulong token) && reader.TryReadVarint(out ulong expected)
                 && reader.TryReadVarint(out ulong progress)
-                    ? new ChannelReply((ChannelAnswer)answer, token, expected, progress, ReadNewMembers(ref reader))
+                    ? new ChannelReply((ChannelReplyStatus)answer, token, expected, progress, ReadNewMembers(ref reader))
                     {
-                        AllowsFollowing = reader.TryReadByte(out byte abilities) && (abilities & 1) != 0,
+                        AllowsPipelining = reader.TryReadByte(out byte abilities) && (abilities & 1) != 0,
                     }
                     : null;
             return value is not null;

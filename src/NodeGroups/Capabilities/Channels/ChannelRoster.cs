@@ -14,12 +14,12 @@ internal sealed record LinkSnapshot(
 /// left, has been replaced at its address, or has been out of view for a minute.</remarks>
 /// <param name="context">The node.</param>
 /// <param name="options">The channel's options.</param>
-/// <param name="report">The channel's receiver and log.</param>
+/// <param name="diagnostics">The channel's receiver and log.</param>
 /// <param name="nextToken">Returns the token for a new link.</param>
 internal sealed class ChannelRoster(
-    NodeContext context, NodeChannelOptions options, ChannelReport report, Func<ulong> nextToken) : ILinkOwner
+    NodeContext context, NodeChannelOptions options, ChannelDiagnostics diagnostics, Func<ulong> nextToken) : ILinkOwner
 {
-    private const int GivenUpLimit = 16_384;
+    private const int AbandonedLimit = 16_384;
 
     private static readonly TimeSpan s_absenceInterval = TimeSpan.FromSeconds(1);
 
@@ -27,7 +27,7 @@ internal sealed class ChannelRoster(
     private readonly SortedDictionary<NodeId, Entry> _entries = [];
 
     /// <summary>The absent members that have no link. If such a member returns, a gap is reported.</summary>
-    private readonly HashSet<NodeId> _givenUp = [];
+    private readonly HashSet<NodeId> _abandoned = [];
     private volatile LinkSnapshot _snapshot = new(new Dictionary<NodeId, ChannelLink>(), [], []);
     private GroupView? _view;
     private ITimer? _absenceTimer;
@@ -37,7 +37,7 @@ internal sealed class ChannelRoster(
     private HashSet<NodeId> _awaited = [];
     private TaskCompletionSource? _seenAll;
 
-    private enum LinkStanding
+    private enum LinkState
     {
         /// <summary>The node has not said yet whether it has the channel.</summary>
         Joining,
@@ -50,7 +50,7 @@ internal sealed class ChannelRoster(
         Closed,
 
         /// <summary>The link was abandoned, because the node stayed absent or this node closed the channel.</summary>
-        GivenUp,
+        Abandoned,
     }
 
     public LinkSnapshot Snapshot => _snapshot;
@@ -69,7 +69,7 @@ internal sealed class ChannelRoster(
             // A node without the channel may open it during a partition, and then drop its messages for this node.
             foreach (Member member in change.Failed.Where(member => !_entries.ContainsKey(member.Id)))
             {
-                RememberGivenUp(member.Id);
+                RememberAbandoned(member.Id);
             }
 
             foreach (Member member in change.Joined.Where(member => member.Id != context.Id && !_isClosing))
@@ -122,7 +122,7 @@ internal sealed class ChannelRoster(
             return
             [
                 .. _entries.Values
-                    .Where(entry => entry.IsMember && time.GetElapsedTime(entry.Started) < ChannelLimits.Arrival)
+                    .Where(entry => entry.IsMember && time.GetElapsedTime(entry.Started) < ChannelLimits.ArrivalTimeout)
                     .OrderByDescending(static entry => entry.Started)
                     .Take(ChannelLimits.NewMembers)
                     .Select(static entry => entry.Link.Member.Id),
@@ -170,8 +170,8 @@ internal sealed class ChannelRoster(
                 return;
             }
 
-            report.OnDropped(link.Member, link.Outbox.Address(token));
-            if (_givenUp.Remove(link.Member.Id) || earlier != 0 || entry.HasMissedOpening)
+            diagnostics.OnDropped(link.Member, link.Outbox.SetReceiver(token));
+            if (_abandoned.Remove(link.Member.Id) || earlier != 0 || entry.HasMissedOpening)
             {
                 // One end has restarted and dropped its queue, or the other end did not know that this end was open.
                 link.Inbox.Report(entry.IsMember ? LinkLoss.Member : LinkLoss.None, hasGap: true);
@@ -244,7 +244,7 @@ internal sealed class ChannelRoster(
     {
         if (!_entries.TryGetValue(member.Id, out Entry? entry))
         {
-            ChannelLink link = new(context, options, this, report, member, nextToken());
+            ChannelLink link = new(context, options, this, diagnostics, member, nextToken());
             _entries[member.Id] = entry = new Entry(link, context.Options.TimeProvider.GetTimestamp());
             entry.Link.Start();
         }
@@ -256,40 +256,40 @@ internal sealed class ChannelRoster(
     {
         ChannelLink link = entry.Link;
         _entries.Remove(link.Member.Id);
-        SetStanding(entry, entry.HasClosed ? LinkStanding.Closed : LinkStanding.GivenUp);
+        SetState(entry, entry.HasClosed ? LinkState.Closed : LinkState.Abandoned);
         int messages = link.End();
         if (entry.HasClosed)
         {
             // Messages for a node that never had the channel do not count as dropped.
-            report.OnUnwanted(link.Outbox.ReceiverToken == 0 ? 0 : messages);
+            diagnostics.OnUnwanted(link.Outbox.ReceiverToken == 0 ? 0 : messages);
             return;
         }
 
-        RememberGivenUp(link.Member.Id);
-        report.OnDropped(link.Member, messages);
+        RememberAbandoned(link.Member.Id);
+        diagnostics.OnDropped(link.Member, messages);
     }
 
-    private void RememberGivenUp(NodeId member)
+    private void RememberAbandoned(NodeId member)
     {
-        if (_givenUp.Count >= GivenUpLimit)
+        if (_abandoned.Count >= AbandonedLimit)
         {
-            _givenUp.Clear();
+            _abandoned.Clear();
         }
 
-        _givenUp.Add(member);
+        _abandoned.Add(member);
     }
 
     /// <summary>Reports each change after which no reply can arrive, so that no request outlives its link.</summary>
-    private static void SetStanding(Entry entry, LinkStanding standing)
+    private static void SetState(Entry entry, LinkState newState)
     {
-        LinkLoss loss = (entry.Standing, standing) switch
+        LinkLoss loss = (entry.State, newState) switch
         {
-            (LinkStanding.Member, not LinkStanding.Member) => LinkLoss.Member,
-            (LinkStanding.Joining, LinkStanding.Failed) or (_, LinkStanding.GivenUp) => LinkLoss.Failed,
-            (_, LinkStanding.Closed) => LinkLoss.Closed,
+            (LinkState.Member, not LinkState.Member) => LinkLoss.Member,
+            (LinkState.Joining, LinkState.Failed) or (_, LinkState.Abandoned) => LinkLoss.Failed,
+            (_, LinkState.Closed) => LinkLoss.Closed,
             _ => LinkLoss.None,
         };
-        entry.Standing = standing;
+        entry.State = newState;
         if (loss != LinkLoss.None)
         {
             entry.Link.Inbox.Report(loss, hasGap: false);
@@ -301,7 +301,7 @@ internal sealed class ChannelRoster(
     {
         TimeProvider time = context.Options.TimeProvider;
         List<Entry> ended = [];
-        List<(Entry Entry, LinkStanding Standing)> kept = [];
+        List<(Entry Entry, LinkState Standing)> kept = [];
         foreach (Entry entry in _entries.Values)
         {
             Member? seen = _view?.Find(entry.Link.Member.Id);
@@ -309,30 +309,30 @@ internal sealed class ChannelRoster(
             entry.WasInView |= seen is not null;
             entry.AbsentSince = seen is null ? entry.AbsentSince ?? time.GetTimestamp() : null;
             TimeSpan absence = entry.AbsentSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
-            bool isPresent = seen is not null || (!entry.WasInView && absence < ChannelLimits.Arrival);
+            bool isPresent = seen is not null || (!entry.WasInView && absence < ChannelLimits.ArrivalTimeout);
             entry.Link.HasFailed = !isPresent;
-            if (entry.HasClosed || absence >= ChannelLimits.Absence
+            if (entry.HasClosed || absence >= ChannelLimits.AbsenceTimeout
                 || (!isPresent && (_isClosing || IsReplaced(entry.Link.Member))))
             {
                 ended.Add(entry);
             }
             else if (isPresent)
             {
-                kept.Add((entry, entry.Link.Outbox.ReceiverToken != 0 ? LinkStanding.Member : LinkStanding.Joining));
+                kept.Add((entry, entry.Link.Outbox.ReceiverToken != 0 ? LinkState.Member : LinkState.Joining));
             }
             else
             {
-                kept.Add((entry, LinkStanding.Failed));
+                kept.Add((entry, LinkState.Failed));
             }
         }
 
         // Publish before reporting, so that code that has read a member from the lists is notified of its loss.
         _snapshot = new LinkSnapshot(
             kept.ToDictionary(static one => one.Entry.Link.Member.Id, static one => one.Entry.Link),
-            [.. kept.Where(static one => one.Standing == LinkStanding.Member).Select(static one => one.Entry.Link.Member)],
+            [.. kept.Where(static one => one.Standing == LinkState.Member).Select(static one => one.Entry.Link.Member)],
             [.. kept.Select(static one => one.Entry.Link.Member)]);
         ended.ForEach(End);
-        kept.ForEach(static one => SetStanding(one.Entry, one.Standing));
+        kept.ForEach(static one => SetState(one.Entry, one.Standing));
         _awaited.RemoveWhere(id => _entries.ContainsKey(id) || _view?.Contains(id) == true);
         if (_awaited.Count == 0)
         {
@@ -366,9 +366,9 @@ internal sealed class ChannelRoster(
 
         public long Started => started;
 
-        public LinkStanding Standing { get; set; }
+        public LinkState State { get; set; }
 
-        public bool IsMember => Standing == LinkStanding.Member;
+        public bool IsMember => State == LinkState.Member;
 
         /// <summary>Gets or sets whether the node has left, or has said that it has no channel.</summary>
         public bool HasClosed { get; set; }

@@ -15,7 +15,7 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
 
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
 
-    private HashSet<NodeId> _answered = [];
+    private HashSet<NodeId> _responders = [];
     private int _failures;
     private bool _isOutOfContact;
 
@@ -38,7 +38,7 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
                 continue;
             }
 
-            int inContact = 1 + await CountAnswersAsync(view).ConfigureAwait(false);
+            int inContact = 1 + await CountRepliesAsync(view).ConfigureAwait(false);
             _failures = inContact >= minimum ? 0 : _failures + 1;
             bool isOutOfContact = _failures >= FailuresLimit;
             if (isOutOfContact != _isOutOfContact)
@@ -51,22 +51,22 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
 
     /// <summary>Calls only as many members as needed, preferring the last responders. If one fails, calls the
     /// rest.</summary>
-    private async Task<int> CountAnswersAsync(GroupView view)
+    private async Task<int> CountRepliesAsync(GroupView view)
     {
         Member[] others =
-            [.. view.Members.Where(member => member.Id != self).OrderBy(member => !_answered.Contains(member.Id))];
+            [.. view.Members.Where(member => member.Id != self).OrderBy(member => !_responders.Contains(member.Id))];
         int needed = minimum - 1;
-        _answered = [.. await AskAsync(others[..needed]).ConfigureAwait(false)];
-        if (_answered.Count < needed)
+        _responders = [.. await QueryAsync(others[..needed]).ConfigureAwait(false)];
+        if (_responders.Count < needed)
         {
-            _answered.UnionWith(await AskAsync(others[needed..]).ConfigureAwait(false));
+            _responders.UnionWith(await QueryAsync(others[needed..]).ConfigureAwait(false));
         }
 
-        return _answered.Count;
+        return _responders.Count;
     }
 
     /// <returns>The members that replied.</returns>
-    private async Task<IEnumerable<NodeId>> AskAsync(Member[] members)
+    private async Task<IEnumerable<NodeId>> QueryAsync(Member[] members)
     {
         ulong[]?[] answers =
             await Task.WhenAll(members.Select(member => peers.FindHeldAsync(member, []))).ConfigureAwait(false);

@@ -39,7 +39,7 @@ internal sealed class FailureStreak(TimeProvider time)
         {
             lock (_lock)
             {
-                return _count >= PersistentCount && time.GetElapsedTime(_first, _last) >= OwnerTimes.Failing
+                return _count >= PersistentCount && time.GetElapsedTime(_first, _last) >= OwnerTimes.PersistentFailureDuration
                     && !HasRecovered;
             }
         }
@@ -58,7 +58,7 @@ internal sealed class FailureStreak(TimeProvider time)
         }
     }
 
-    private bool HasRecovered => IsPastLastFailure && RunningTime > OwnerTimes.LongestRetry;
+    private bool HasRecovered => IsPastLastFailure && RunningTime > OwnerTimes.LongestRetryDelay;
 
     private TimeSpan RunningTime => _runningSince is { } since ? time.GetElapsedTime(since) : TimeSpan.Zero;
 
@@ -98,9 +98,9 @@ internal sealed class FailureStreak(TimeProvider time)
 
             LastRun = time.GetElapsedTime(_runningSince ?? _last, _last);
             _runningSince = null;
-            return _pause = _count == 1 || LastRun > OwnerTimes.LongestRetry
-                ? OwnerTimes.FirstRetry
-                : TimeSpan.Min(2 * _pause, OwnerTimes.LongestRetry);
+            return _pause = _count == 1 || LastRun > OwnerTimes.LongestRetryDelay
+                ? OwnerTimes.FirstRetryDelay
+                : TimeSpan.Min(2 * _pause, OwnerTimes.LongestRetryDelay);
         }
     }
 }

@@ -9,7 +9,7 @@ namespace NodeGroups.Owners;
 /// one uninterrupted period of ownership.</summary>
 /// <remarks>Calls that claim or release the key must not overlap. Any thread may read <see cref="IsHeld"/>.</remarks>
 internal sealed class OwnedKey(
-    string key, Func<string, CancellationToken, Task> work, TakeOver takeOver, TimeProvider time, OwnerReport report)
+    string key, Func<string, CancellationToken, Task> work, KeyTakeover takeOver, TimeProvider time, OwnerDiagnostics diagnostics)
 {
     private KeyClaim? _claim;
     private Task _running = Task.CompletedTask;
@@ -65,7 +65,7 @@ internal sealed class OwnedKey(
             return false;
         }
 
-        _ = Background.CancelAsync(_claim.Stop, exception => report.OnStopped(key, exception));
+        _ = Background.CancelAsync(_claim.Stop, exception => diagnostics.OnStopped(key, exception));
         _claim = null;
         return true;
     }
@@ -120,11 +120,11 @@ internal sealed class OwnedKey(
             if (stop.IsCancellationRequested)
             {
                 Failures.OnEnded(wasCancelled: true);
-                report.OnStopped(key, failure);
+                diagnostics.OnStopped(key, failure);
                 break;
             }
 
-            report.OnFailed(key, Failures.OnFailed(), failure);
+            diagnostics.OnFailed(key, Failures.OnFailed(), failure);
             claim.FirstFailure ??= new StrongBox<long>(time.GetTimestamp());
             OnFailed(Failures);
         }
@@ -135,11 +135,11 @@ internal sealed class OwnedKey(
     {
         Task running = _running = Background.Run(() => work(key, stop));
         await running.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await running.WaitAsync(takeOver.Limit, time, CancellationToken.None)
+        await running.WaitAsync(takeOver.HandOverTimeout, time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!running.IsCompleted)
         {
-            report.OnNotStopping(key, takeOver.Limit);
+            diagnostics.OnNotStopping(key, takeOver.HandOverTimeout);
         }
 
         try

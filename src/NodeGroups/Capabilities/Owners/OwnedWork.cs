@@ -12,7 +12,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     private readonly IGroup _group;
     private readonly int _minimum;
     private readonly TimeProvider _time;
-    private readonly OwnerReport _report;
+    private readonly OwnerDiagnostics _diagnostics;
     private readonly OwnerPeers? _peers;
     private readonly Standby? _standby;
     private readonly Probation _probation;
@@ -48,12 +48,12 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     {
         (_self, _group, _minimum) = (self, group, options.MinimumMembers);
         _time = context?.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
-        _report = new OwnerReport(context?.Options.LoggerFactory, _time, group.Name);
-        _peers = context is null ? null : new OwnerPeers(context, group, _report, _stop.Token);
+        _diagnostics = new OwnerDiagnostics(context?.Options.LoggerFactory, _time, group.Name);
+        _peers = context is null ? null : new OwnerPeers(context, group, _diagnostics, _stop.Token);
         _probation = new Probation(_time);
         _handOverTimeout = options.HandOverTimeout;
-        TakeOver takeOver = new(self, group, _peers, _time, _report, _handOverTimeout);
-        _keys = [.. keys.Select(key => new OwnedKey(key, work, takeOver, _time, _report) { OnFailed = OnFailed })];
+        KeyTakeover takeOver = new(self, group, _peers, _time, _diagnostics, _handOverTimeout);
+        _keys = [.. keys.Select(key => new OwnedKey(key, work, takeOver, _time, _diagnostics) { OnFailed = OnFailed })];
         _keysByHash = _keys.ToLookup(static key => key.Hash);
         _standby = context is null ? null
             : new Standby(context, group, _peers!, Array.ConvertAll(_keys, static key => key.Hash), _minimum);
@@ -89,7 +89,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        NodeContext? context = (node as INodeParts)?.Context;
+        NodeContext? context = (node as INodeInternals)?.Context;
         context?.ThrowIfStopping();
         IGroup? group = hasProbation && context?.Groups.Find(name) is { IsHeld: false } ? node.Groups.Find(name) : null;
         IGroup? membership = null;
@@ -98,7 +98,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             membership = await node.JoinAsync(name, null, cancellationToken).ConfigureAwait(false);
 
             // An application's wrapper of a real node still returns real groups. Only a fake has no context.
-            context ??= (membership as INodeParts)?.Context;
+            context ??= (membership as INodeInternals)?.Context;
             group = context?.Node.Groups.Find(name) ?? membership;
         }
 
@@ -109,7 +109,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             registrations.Add(context?.OwnedWork.Add(owned));
             registrations.Add(owned._peers?.Serve(owned.IsHeld));
             registrations.Add(owned._peers?.ServeState(owned.ReadState));
-            await owned.TakePartAsync(node, cancellationToken).ConfigureAwait(false);
+            await owned.ParticipateAsync(node, cancellationToken).ConfigureAwait(false);
         }
         catch (ObjectDisposedException) when (registrations.Count > 0 && context is { IsStopping: true })
         {
@@ -131,7 +131,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    public int CountWorking() => _keys.Count(static key => key.IsWorking);
+    public int CountRunningKeys() => _keys.Count(static key => key.IsWorking);
 
     public Task StopAsync()
     {
@@ -167,7 +167,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
     }
 
     /// <summary>Keeps this node in the group whenever it can run jobs, until cancellation or shutdown.</summary>
-    private async Task TakePartAsync(INode node, CancellationToken cancellationToken)
+    private async Task ParticipateAsync(INode node, CancellationToken cancellationToken)
     {
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
@@ -242,7 +242,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             _view = view;
 
             // Another member has returned to try the failing job. If this node stayed, it would keep or regain the job.
-            if (_keys is [var job] && job.FailingTime >= OwnerTimes.Turn)
+            if (_keys is [var job] && job.FailingTime >= OwnerTimes.RotationInterval)
             {
                 ResignIfFailing(job.Failures);
             }
@@ -269,7 +269,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
         {
             _failedRun = failures.LastRun;
             _standby.OnResigned();
-            _report.OnResigned();
+            _diagnostics.OnResigned();
             _resign?.Invoke();
         }
     }
@@ -317,7 +317,7 @@ internal sealed class OwnedWork : IOwnedWork, IDisposable
             }
         }
 
-        _report.OnView(present, _minimum, owned, _keys.Length);
+        _diagnostics.OnView(present, _minimum, owned, _keys.Length);
     }
 
     private async Task LeaveAsync()

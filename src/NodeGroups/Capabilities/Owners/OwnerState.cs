@@ -21,10 +21,10 @@ internal readonly record struct OwnerState(TimeSpan Probation, TimeSpan? Failing
         TimeSpan? failing = null;
         if (numbers is [_, var milliseconds, ..])
         {
-            failing = TimeSpan.FromMilliseconds(Math.Min(milliseconds, OwnerTimes.Stable.TotalMilliseconds));
+            failing = TimeSpan.FromMilliseconds(Math.Min(milliseconds, OwnerTimes.StableDuration.TotalMilliseconds));
         }
 
-        return new OwnerState(TimeSpan.FromSeconds(Math.Min(seconds, OwnerTimes.Stable.TotalSeconds)), failing);
+        return new OwnerState(TimeSpan.FromSeconds(Math.Min(seconds, OwnerTimes.StableDuration.TotalSeconds)), failing);
     }
 
     public ulong[] Write() => Failing is { } failing

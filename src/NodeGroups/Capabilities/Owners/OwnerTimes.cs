@@ -5,19 +5,19 @@ internal static class OwnerTimes
 {
     /// <summary>Gets how long a node owns a key before it starts the job, so that views agree and a brief owner starts
     /// nothing.</summary>
-    public static TimeSpan Settling => TimeSpan.FromSeconds(2);
+    public static TimeSpan SettlingDelay => TimeSpan.FromSeconds(2);
 
     /// <summary>Gets how long a new owner waits for a member that does not reply.</summary>
     /// <remarks>It is short, because a member that only this node cannot reach stays in view, and would delay every
     /// key.</remarks>
-    public static TimeSpan Silence => TimeSpan.FromSeconds(5);
+    public static TimeSpan SilenceTimeout => TimeSpan.FromSeconds(5);
 
-    public static TimeSpan FirstRetry => TimeSpan.FromSeconds(1);
+    public static TimeSpan FirstRetryDelay => TimeSpan.FromSeconds(1);
 
-    public static TimeSpan LongestRetry => TimeSpan.FromMinutes(1);
+    public static TimeSpan LongestRetryDelay => TimeSpan.FromMinutes(1);
 
     /// <summary>Gets how long a job must fail before it moves, so that a brief outage moves nothing.</summary>
-    public static TimeSpan Failing => TimeSpan.FromSeconds(10);
+    public static TimeSpan PersistentFailureDuration => TimeSpan.FromSeconds(10);
 
     /// <summary>Gets the minimum time that a node stays out of the group after its jobs kept failing.</summary>
     public static TimeSpan FirstAbsence => TimeSpan.FromMinutes(1);
@@ -26,10 +26,10 @@ internal static class OwnerTimes
 
     /// <summary>Gets the minimum time that a member keeps a single job that fails on all members, so that the job is
     /// retried about as often as on one instance.</summary>
-    public static TimeSpan Turn => LongestRetry;
+    public static TimeSpan RotationInterval => LongestRetryDelay;
 
     public static TimeSpan FirstProbation => TimeSpan.FromSeconds(30);
 
     /// <summary>Gets the time after which a member counts as stable. No probation is longer.</summary>
-    public static TimeSpan Stable => TimeSpan.FromHours(1);
+    public static TimeSpan StableDuration => TimeSpan.FromHours(1);
 }

@@ -14,7 +14,7 @@ internal sealed class Probation(TimeProvider time)
     private long? _displaced;
 
     /// <summary>Gets the probation. It is zero while no job can have started here.</summary>
-    public TimeSpan Length => time.GetElapsedTime(_created) < OwnerTimes.Settling ? TimeSpan.Zero : _length;
+    public TimeSpan Length => time.GetElapsedTime(_created) < OwnerTimes.SettlingDelay ? TimeSpan.Zero : _length;
 
     /// <summary>Records that the running job was cancelled, because another member owns it.</summary>
     public void OnDisplaced() => _displaced ??= time.GetTimestamp();
@@ -24,9 +24,9 @@ internal sealed class Probation(TimeProvider time)
         if (_displaced is { } since)
         {
             TimeSpan away = time.GetElapsedTime(since);
-            _length = away >= OwnerTimes.Stable
+            _length = away >= OwnerTimes.StableDuration
                 ? OwnerTimes.FirstProbation
-                : TimeSpan.Min(2 * (_length + away), OwnerTimes.Stable);
+                : TimeSpan.Min(2 * (_length + away), OwnerTimes.StableDuration);
             _displaced = null;
         }
     }

@@ -25,8 +25,8 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
     private static readonly TimeSpan s_queryInterval = TimeSpan.FromSeconds(30);
 
     /// <summary>The period over which waiting nodes stagger their returns after
-    /// <see cref="OwnerTimes.Turn"/>.</summary>
-    private static readonly TimeSpan s_turnSpread = TimeSpan.FromSeconds(15);
+    /// <see cref="OwnerTimes.RotationInterval"/>.</summary>
+    private static readonly TimeSpan s_returnStaggerDuration = TimeSpan.FromSeconds(15);
 
     /// <summary>A shorter wait would return at once.</summary>
     private static readonly TimeSpan s_shortestWait = TimeSpan.FromMilliseconds(1);
@@ -57,7 +57,7 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
     /// <param name="cancellationToken">Cancels waiting.</param>
     public async Task WaitAfterFailuresAsync(TimeSpan run, CancellationToken cancellationToken)
     {
-        _absence = _returned is { } since && _time.GetElapsedTime(since) < OwnerTimes.Stable + run
+        _absence = _returned is { } since && _time.GetElapsedTime(since) < OwnerTimes.StableDuration + run
             ? TimeSpan.Min(2 * _absence, OwnerTimes.LongestAbsence)
             : OwnerTimes.FirstAbsence;
         bool isCommon = false;
@@ -91,17 +91,17 @@ internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peer
     /// longest returns first.</remarks>
     /// <param name="away">The time since this node has left.</param>
     /// <param name="failing">The time for which the job has failed on its owner.</param>
-    private static TimeSpan FindTimeUntilTurn(TimeSpan away, TimeSpan failing)
+    private static TimeSpan FindTimeUntilRotation(TimeSpan away, TimeSpan failing)
     {
-        double turnsMissed = Math.Max(0, (away - failing) / OwnerTimes.Turn);
-        return OwnerTimes.Turn + (s_turnSpread / (1 + turnsMissed)) - failing;
+        double rotationsMissed = Math.Max(0, (away - failing) / OwnerTimes.RotationInterval);
+        return OwnerTimes.RotationInterval + (s_returnStaggerDuration / (1 + rotationsMissed)) - failing;
     }
 
     private TimeSpan FindTimeLeft(OwnerState? state, bool displaces, TimeSpan away, TimeSpan run)
     {
         if (keys.Length == 1 && state?.Failing is { } failing)
         {
-            return FindTimeUntilTurn(away, failing);
+            return FindTimeUntilRotation(away, failing);
         }
 
         if (!displaces || state?.Probation == TimeSpan.Zero)

@@ -265,7 +265,7 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
 
         if (!child.Link.IsStopping)
         {
-            ProcessLog.Ended(Logger, child.Name, exitCode, LastWords.Choose(child.RecentOutput));
+            ProcessLog.Ended(Logger, child.Name, exitCode, ExitReasonFinder.Choose(child.RecentOutput));
         }
 
         await child.DisposeAsync().ConfigureAwait(false);

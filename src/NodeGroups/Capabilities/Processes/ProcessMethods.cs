@@ -50,9 +50,9 @@ internal static class ProcessMethods
     /// <summary>Registers the method by which a child proves its identity to its parent. The parent may repeat the
     /// call.</summary>
     public static void RegisterProof(NodeContext context, ChildStart start) =>
-        LibraryHandlers.Add(context.Dispatcher.Handlers, Prove, (question, call, _) =>
-            call.Caller == start.Parent && start.Proof.IsQuestion(question)
-                ? ValueTask.FromResult(start.Proof.Answer)
+        LibraryHandlers.Add(context.Dispatcher.Handlers, Prove, (challenge, call, _) =>
+            call.Caller == start.Parent && start.Proof.IsChallenge(challenge)
+                ? ValueTask.FromResult(start.Proof.Response)
                 : throw new CallRefusedException(
                     CallResult.Refused,
                         "Only the parent of the called node may use this internal method, which verifies a new "

@@ -72,13 +72,13 @@ internal sealed class Spawn(
     private async Task<Member> WaitUntilReadyAsync(ChildLink link, CancellationToken cancellationToken)
     {
         await link.SendAsync(ChildStartFormat.Instance.Write(CreateStart()), cancellationToken).ConfigureAwait(false);
-        await Task.WhenAny(link.Said, link.Ended).WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (!link.Said.IsCompleted)
+        await Task.WhenAny(link.StartupMessage, link.Ended).WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (!link.StartupMessage.IsCompleted)
         {
             throw new SpawnFailedException(SpawnFailure.ExitedEarly, DescribeEnd(link));
         }
 
-        ChildMessage message = await link.Said.ConfigureAwait(false);
+        ChildMessage message = await link.StartupMessage.ConfigureAwait(false);
         if (message.Problem is not null)
         {
             await ((Task)link.Ended).WaitAsync(s_exitAfterProblem, cancellationToken)
@@ -126,7 +126,7 @@ internal sealed class Spawn(
                 exception);
         }
 
-        if (!_proof.IsAnswer(answer))
+        if (!_proof.IsResponse(answer))
         {
             throw new SpawnFailedException(
                 SpawnFailure.NotVerified,
@@ -144,7 +144,7 @@ internal sealed class Spawn(
         {
             try
             {
-                return await node.CallAsync(child, ProcessMethods.Prove, _proof.Question, call, cancellationToken)
+                return await node.CallAsync(child, ProcessMethods.Prove, _proof.Challenge, call, cancellationToken)
                     .ConfigureAwait(false);
             }
             catch (CallFailedException exception) when (exception.Status == ReplyStatus.Unreachable)
@@ -190,7 +190,7 @@ internal sealed class Spawn(
 
     /// <summary>Describes how far the child's startup got. The child's output is appended later, and explains a
     /// crash.</summary>
-    private static string DescribeEnd(ChildLink link) => (link.IsHost, LastWords.FindCrash(link.RecentOutput)) switch
+    private static string DescribeEnd(ChildLink link) => (link.IsHost, ExitReasonFinder.FindCrash(link.RecentOutput)) switch
     {
         (true, _) => "The process exited before it was ready.",
         (_, null) => $"The process exited before it was ready. {NoHost}",

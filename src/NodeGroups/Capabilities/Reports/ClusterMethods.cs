@@ -16,9 +16,9 @@ internal static class ClusterMethods
         static () => ReportsJson.Default.TestMessage,
         static () => ReportsJson.Default.Boolean);
 
-    public static RpcMethod<TestReceipt, bool> Confirmed { get; } = RpcMethod.Create(
+    public static RpcMethod<TestAck, bool> Acknowledged { get; } = RpcMethod.Create(
         "nodegroups.test.confirmed",
-        static () => ReportsJson.Default.TestReceipt,
+        static () => ReportsJson.Default.TestAck,
         static () => ReportsJson.Default.Boolean);
 
     public static void Register(NodeContext context, ClusterReporter reporter)
@@ -27,8 +27,8 @@ internal static class ClusterMethods
         TestMessages messages = new(context);
         LibraryHandlers.Add(handlers, Report, (_, _, cancellationToken) => reporter.ReadAsync(cancellationToken));
         LibraryHandlers.Add(handlers, Test, (_, _, cancellationToken) => messages.SendAsync(cancellationToken));
-        LibraryHandlers.Add(handlers, Arrived, messages.ConfirmAsync, isGossiped: true);
+        LibraryHandlers.Add(handlers, Arrived, messages.AcknowledgeAsync, isGossiped: true);
         LibraryHandlers.Add(
-            handlers, Confirmed, (receipt, call, _) => ValueTask.FromResult(messages.Take(receipt, call)));
+            handlers, Acknowledged, (ack, call, _) => ValueTask.FromResult(messages.RecordAck(ack, call)));
     }
 }

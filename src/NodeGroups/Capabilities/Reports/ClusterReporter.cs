@@ -47,7 +47,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
             Versions = VersionSummary.Describe(answers),
             Keys = KeySummary.Describe([.. answers.Select(static answer => answer?.AcceptedKeys)]),
         };
-        return CutTo(context.Runtime.PayloadLimit, status);
+        return TruncateTo(context.Runtime.PayloadLimit, status);
     }
 
     public void Dispose() => _traffic.Dispose();
@@ -63,7 +63,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
     ];
 
     /// <summary>Shortens the lists until the status fits a reply.</summary>
-    private static ClusterStatus CutTo(int bytes, ClusterStatus status)
+    private static ClusterStatus TruncateTo(int bytes, ClusterStatus status)
     {
         while (JsonSerializer.SerializeToUtf8Bytes(status, ReportsJson.Default.ClusterStatus).Length > bytes
             && status.Members.Count > 1)
@@ -139,7 +139,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         Name = member.Name,
         Address = member.Address,
         Status = member.Status,
-        Since = _history.SinceOf(member.Id) ?? context.Runtime.Uptime,
+        Since = _history.TimeInStatusOf(member.Id) ?? context.Runtime.Uptime,
         Groups = member.Groups,
         Tags = member.Tags,
         Version = sample?.Status.Version ?? string.Empty,

@@ -10,11 +10,11 @@ internal sealed class MemberStatuses(NodeContext context)
     private const int ConcurrencyLimit = 100;
 
     /// <summary>How old a status may be before it is queried again.</summary>
-    private static readonly TimeSpan s_age = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_refreshInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a reader waits for new statuses if the cache is empty or stale. Otherwise it gets the cached
     /// statuses at once.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_waitTimeout = TimeSpan.FromSeconds(1);
 
     private static readonly CallOptions s_options = new() { Timeout = TimeSpan.FromSeconds(3) };
 
@@ -30,9 +30,9 @@ internal sealed class MemberStatuses(NodeContext context)
     public async ValueTask<IReadOnlyDictionary<NodeId, MemberSample>> GetAsync(CancellationToken cancellationToken)
     {
         Task reading = StartIfOld();
-        if (_latest.Count == 0 || _time.GetElapsedTime(_latestAt) > 2 * s_age)
+        if (_latest.Count == 0 || _time.GetElapsedTime(_latestAt) > 2 * s_refreshInterval)
         {
-            await reading.WaitAsync(s_patience, _time, cancellationToken)
+            await reading.WaitAsync(s_waitTimeout, _time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
 
@@ -47,7 +47,7 @@ internal sealed class MemberStatuses(NodeContext context)
     {
         lock (_lock)
         {
-            if (_reading is null || (_reading.IsCompleted && _time.GetElapsedTime(_readAt) >= s_age))
+            if (_reading is null || (_reading.IsCompleted && _time.GetElapsedTime(_readAt) >= s_refreshInterval))
             {
                 _readAt = _time.GetTimestamp();
                 _arriving = new();

@@ -8,5 +8,5 @@ namespace NodeGroups.Runtime;
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(TestMessageResult))]
 [JsonSerializable(typeof(TestMessage))]
-[JsonSerializable(typeof(TestReceipt))]
+[JsonSerializable(typeof(TestAck))]
 internal sealed partial class ReportsJson : JsonSerializerContext;

@@ -10,16 +10,16 @@ internal sealed class TestMessages(NodeContext context)
 {
     /// <summary>The target number of acknowledgements. In a larger cluster, members acknowledge at random: with 1,000
     /// members, each has a probability of 0.2.</summary>
-    private const int ConfirmationLimit = 200;
+    private const int AckLimit = 200;
 
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
-    private static readonly CallOptions s_options = new() { Timeout = s_patience };
+    private static readonly TimeSpan s_ackTimeout = TimeSpan.FromSeconds(5);
+    private static readonly CallOptions s_options = new() { Timeout = s_ackTimeout };
 
     private readonly TimeProvider _time = context.Options.TimeProvider;
-    private readonly ConcurrentDictionary<long, Collection> _running = new();
+    private readonly ConcurrentDictionary<long, PendingTest> _running = new();
     private readonly RateLimit _sent = new(context.Options.TimeProvider, limit: 1, s_second);
-    private readonly RateLimit _confirmed = new(context.Options.TimeProvider, limit: 10, s_second);
+    private readonly RateLimit _ackLimit = new(context.Options.TimeProvider, limit: 10, s_second);
     private long _latest;
 
     /// <summary>Sends a message and waits up to five seconds for all members to acknowledge it.</summary>
@@ -32,9 +32,9 @@ internal sealed class TestMessages(NodeContext context)
         }
 
         Member[] members = [.. context.Node.All.View.Members.Where(member => member.Id != context.Id)];
-        double share = Math.Min(1, (double)ConfirmationLimit / Math.Max(1, members.Length));
+        double share = Math.Min(1, (double)AckLimit / Math.Max(1, members.Length));
         long number = Interlocked.Increment(ref _latest);
-        Collection collection = new(_time.GetTimestamp(), [.. members.Select(static member => member.Id)]);
+        PendingTest collection = new(_time.GetTimestamp(), [.. members.Select(static member => member.Id)]);
         _running[number] = collection;
         try
         {
@@ -42,7 +42,7 @@ internal sealed class TestMessages(NodeContext context)
             {
                 await context.Node.All.GossipCallAsync(
                     ClusterMethods.Arrived, new TestMessage(number, share), cancellationToken).ConfigureAwait(false);
-                await collection.All.Task.WaitAsync(s_patience, _time, cancellationToken)
+                await collection.All.Task.WaitAsync(s_ackTimeout, _time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 cancellationToken.ThrowIfCancellationRequested();
             }
@@ -52,28 +52,28 @@ internal sealed class TestMessages(NodeContext context)
             _running.TryRemove(number, out _);
         }
 
-        ILookup<bool, Member> confirmed = members.ToLookup(member => collection.Receipts.ContainsKey(member.Id));
+        ILookup<bool, Member> acked = members.ToLookup(member => collection.Acks.ContainsKey(member.Id));
         return new TestMessageResult(
             context.Id,
             members.Length,
             IsSample: share < 1,
             [
-                .. confirmed[true]
-                    .Select(member => (Member: member, Receipt: collection.Receipts[member.Id]))
+                .. acked[true]
+                    .Select(member => (Member: member, Receipt: collection.Acks[member.Id]))
                     .OrderBy(static one => one.Receipt.Delay)
                     .Select(static one => new TestMessageReceipt(
                         one.Member.Id, one.Member.Name, one.Receipt.Hops, one.Receipt.Delay)),
             ],
             share < 1
                 ? []
-                : [.. confirmed[false].Select(static member => new TestMessageMissing(member.Id, member.Name))]);
+                : [.. acked[false].Select(static member => new TestMessageMissing(member.Id, member.Name))]);
     }
 
     /// <summary>Acknowledges another node's test message.</summary>
-    public async ValueTask<bool> ConfirmAsync(
+    public async ValueTask<bool> AcknowledgeAsync(
         TestMessage message, CallContext call, CancellationToken cancellationToken)
     {
-        if (call.Caller == context.Id || call.CallerAddress == default || !_confirmed.TryAcquire()
+        if (call.Caller == context.Id || call.CallerAddress == default || !_ackLimit.TryAcquire()
             || context.Runtime.Random.NextDouble() >= message.Share)
         {
             return false;
@@ -81,21 +81,21 @@ internal sealed class TestMessages(NodeContext context)
 
         Peer sender = new(call.Caller, call.CallerAddress);
         return await context.CallAsync(
-            sender, ClusterMethods.Confirmed, new TestReceipt(message.Number, call.Hops), s_options, cancellationToken)
+            sender, ClusterMethods.Acknowledged, new TestAck(message.Number, call.Hops), s_options, cancellationToken)
             .ConfigureAwait(false);
     }
 
     /// <summary>Records another node's acknowledgement.</summary>
-    public bool Take(TestReceipt receipt, in CallContext call)
+    public bool RecordAck(TestAck ack, in CallContext call)
     {
-        if (!_running.TryGetValue(receipt.Number, out Collection? collection)
+        if (!_running.TryGetValue(ack.Number, out PendingTest? collection)
             || !collection.Members.Contains(call.Caller)
-            || !collection.Receipts.TryAdd(call.Caller, (receipt.Hops, _time.GetElapsedTime(collection.Start))))
+            || !collection.Acks.TryAdd(call.Caller, (ack.Hops, _time.GetElapsedTime(collection.Start))))
         {
             return false;
         }
 
-        if (collection.Receipts.Count >= collection.Members.Count)
+        if (collection.Acks.Count >= collection.Members.Count)
         {
             collection.All.TrySetResult();
         }
@@ -104,9 +104,9 @@ internal sealed class TestMessages(NodeContext context)
     }
 
     /// <summary>The acknowledgements received for one test message.</summary>
-    private sealed record Collection(long Start, HashSet<NodeId> Members)
+    private sealed record PendingTest(long Start, HashSet<NodeId> Members)
     {
-        public ConcurrentDictionary<NodeId, (int Hops, TimeSpan Delay)> Receipts { get; } = new();
+        public ConcurrentDictionary<NodeId, (int Hops, TimeSpan Delay)> Acks { get; } = new();
 
         public TaskCompletionSource All { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
@@ -120,4 +120,4 @@ internal sealed record TestMessage(long Number, double Share);
 /// <summary>A member's acknowledgement of a gossip test message.</summary>
 /// <param name="Number">The message's number.</param>
 /// <param name="Hops">How many hops it made.</param>
-internal sealed record TestReceipt(long Number, int Hops);
+internal sealed record TestAck(long Number, int Hops);

@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 internal sealed class TrafficHistory(TimeProvider time, Func<NodeTotals> readTotals) : IDisposable
 {
     private const int SpanLimit = 120;
-    private static readonly TimeSpan s_span = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_sampleInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly Queue<(long At, NodeTotals Totals)> _samples = new();
@@ -20,7 +20,7 @@ internal sealed class TrafficHistory(TimeProvider time, Func<NodeTotals> readTot
             if (_timer is null && !_isDisposed)
             {
                 Sample();
-                _timer = time.CreateTimer(static history => ((TrafficHistory)history!).Sample(), this, s_span, s_span);
+                _timer = time.CreateTimer(static history => ((TrafficHistory)history!).Sample(), this, s_sampleInterval, s_sampleInterval);
             }
 
             return [.. _samples.Zip(_samples.Skip(1), Compare)];

@@ -47,7 +47,7 @@ internal sealed class BoundOptions(IServiceCollection registrations, IServicePro
 
     /// <summary>Binds and validates new instances of a source's options, on this thread.</summary>
     public List<OptionsFailure> FindFailures(Type source) =>
-        services.GetRequiredService<TrialOptions>().FindFailures(() => Build(source));
+        services.GetRequiredService<ValidationOptionsBypass>().FindFailures(() => Build(source));
 
     private List<OptionsFailure> Build(Type source)
     {

@@ -38,9 +38,9 @@ internal sealed class FallbackKeeper(NodeContext context, GroupValues values, st
         foreach (SettingFallback fallback in maps.Fallbacks)
         {
             // A fallback can arrive before its write, so only a later write makes it outdated.
-            if (maps.FindPresent(fallback) is { } present
+            if (maps.FindLatest(fallback) is { } present
                 ? fallback.RefusedStamp < present.Entry.Stamp
-                : fallback.RefusedStamp <= values.Copy.Forgotten)
+                : fallback.RefusedStamp <= values.Copy.PrunedStamp)
             {
                 Remove(fallback);
             }
@@ -49,14 +49,14 @@ internal sealed class FallbackKeeper(NodeContext context, GroupValues values, st
 
     private void AddRefusals(SettingMaps maps, SettingOutcome outcome)
     {
-        foreach (SharedSetting setting in SharedSetting.InOrder(maps.Present.Where(outcome.Rejected.ContainsKey)))
+        foreach (SharedSetting setting in SharedSetting.InOrder(maps.Latest.Where(outcome.Rejected.ContainsKey)))
         {
             ValueEntry? kept = outcome.Applied.Find(setting.Key)?.Entry;
             SettingFallback fallback = new(
                 setting.Entry.Key.Hash,
                 setting.Entry.Stamp,
                 kept?.Stamp ?? 0,
-                HasValue: kept is { IsMark: false },
+                HasValue: kept is { IsTombstone: false },
                 VetoedBy: outcome.Rejected[setting].IsVeto ? _application : 0);
             _isWithdrawn.TryAdd(setting, false);
             if (_known.Add(fallback))
@@ -91,7 +91,7 @@ internal sealed class FallbackKeeper(NodeContext context, GroupValues values, st
     private void Remove(SettingFallback fallback)
     {
         _known.Remove(fallback);
-        if (values.Copy.Find(fallback.Name) is { IsMark: false })
+        if (values.Copy.Find(fallback.Name) is { IsTombstone: false })
         {
             Write(fallback, value: null);
         }

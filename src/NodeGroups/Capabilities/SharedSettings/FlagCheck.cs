@@ -13,7 +13,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
 {
     private readonly Lazy<Type?> _definitions = new(() => registrations
         .Select(static registration => registration.ServiceType)
-        .FirstOrDefault(static type => type.FullName == FlagLibrary.DefinitionProvider));
+        .FirstOrDefault(static type => type.FullName == FeatureManagementAccessor.DefinitionProvider));
 
     /// <summary>Reads all flags anew, on this thread.</summary>
     public List<OptionsFailure> FindFailures()
@@ -35,7 +35,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
         }
     }));
 
-    private void ForEachFlag(Action<FlagLibrary, string, IConfigurationSection?> visit)
+    private void ForEachFlag(Action<FeatureManagementAccessor, string, IConfigurationSection?> visit)
     {
         if (_definitions.Value is not { } type)
         {
@@ -45,7 +45,7 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
         try
         {
             using IServiceScope scope = services.CreateScope();
-            using FlagLibrary? library = FlagLibrary.Open(scope.ServiceProvider, type);
+            using FeatureManagementAccessor? library = FeatureManagementAccessor.Open(scope.ServiceProvider, type);
             foreach ((string name, IConfigurationSection? plain) in library?.ListFlags() ?? [])
             {
                 visit(library!, name, plain);
@@ -58,21 +58,21 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
     }
 
     /// <summary>Reads the parts that the library, a filter or the application reads only in a request.</summary>
-    private static void ReadDeferredParts(FlagLibrary library, object? definition)
+    private static void ReadDeferredParts(FeatureManagementAccessor library, object? definition)
     {
-        object? allocation = FlagLibrary.Read(definition, "Allocation");
+        object? allocation = FeatureManagementAccessor.Read(definition, "Allocation");
         _ = Items(allocation, "User").Concat(Items(allocation, "Group")).ToList();
         _ = Items(definition, "EnabledFor")
-            .Where(use => FlagLibrary.Read(use, "Name") is not string name
-                || library.FindFilters(name)?.Any(library.IsOwn) != true)
-            .Select(static use => FlagLibrary.Read(use, "Parameters"))
-            .Concat(Items(definition, "Variants").Select(static one => FlagLibrary.Read(one, "ConfigurationValue")))
+            .Where(use => FeatureManagementAccessor.Read(use, "Name") is not string name
+                || library.FindFilters(name)?.Any(library.IsLibraryType) != true)
+            .Select(static use => FeatureManagementAccessor.Read(use, "Parameters"))
+            .Concat(Items(definition, "Variants").Select(static one => FeatureManagementAccessor.Read(one, "ConfigurationValue")))
             .OfType<IConfiguration>()
             .SelectMany(static section => section.AsEnumerable())
             .ToList();
     }
 
-    private static List<string> FindMistakes(FlagLibrary library, string name, IConfigurationSection? plain)
+    private static List<string> FindMistakes(FeatureManagementAccessor library, string name, IConfigurationSection? plain)
     {
         List<string> mistakes = [];
         if ((plain?.Value is { Length: > 0 } value ? value : plain?["EnabledFor"]) is { Length: > 0 } text
@@ -96,9 +96,9 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
                 Try(() => CheckFilter(library, filter, mistakes));
             }
 
-            foreach (object range in Items(FlagLibrary.Read(definition, "Allocation"), "Percentile"))
+            foreach (object range in Items(FeatureManagementAccessor.Read(definition, "Allocation"), "Percentile"))
             {
-                if (FlagLibrary.Read(range, "From") is double from && FlagLibrary.Read(range, "To") is double to
+                if (FeatureManagementAccessor.Read(range, "From") is double from && FeatureManagementAccessor.Read(range, "To") is double to
                     && (from < 0 || from > to || to > 100))
                 {
                     mistakes.Add("A percentile range must satisfy 0 <= from <= to <= 100.");
@@ -120,9 +120,9 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
         }
     }
 
-    private static void CheckFilter(FlagLibrary library, object use, List<string> mistakes)
+    private static void CheckFilter(FeatureManagementAccessor library, object use, List<string> mistakes)
     {
-        if (FlagLibrary.Read(use, "Name") is not string name
+        if (FeatureManagementAccessor.Read(use, "Name") is not string name
             || name.ToUpperInvariant() is "ALWAYSON" or "ON"
             || library.FindFilters(name) is not { } filters)
         {
@@ -137,14 +137,14 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
         foreach (object filter in filters)
         {
             // Targeting filters validate percentages when they bind, but use a group's name only during a request.
-            object? settings = library.Bind(filter, FlagLibrary.Read(use, "Parameters"));
-            if (library.IsOwn(settings) && Items(FlagLibrary.Read(settings, "Audience"), "Groups")
-                .Any(static group => FlagLibrary.Read(group, "Name", missing: "") is null))
+            object? settings = library.Bind(filter, FeatureManagementAccessor.Read(use, "Parameters"));
+            if (library.IsLibraryType(settings) && Items(FeatureManagementAccessor.Read(settings, "Audience"), "Groups")
+                .Any(static group => FeatureManagementAccessor.Read(group, "Name", missing: "") is null))
             {
                 mistakes.Add("A group in the flag's audience has no name.");
             }
 
-            if (library.IsOwn(settings) && FlagLibrary.Read(settings, "Value") is < 0 or > 100 or < 0d or > 100d)
+            if (library.IsLibraryType(settings) && FeatureManagementAccessor.Read(settings, "Value") is < 0 or > 100 or < 0d or > 100d)
             {
                 mistakes.Add("The flag's percentage is missing, or is not between 0 and 100.");
             }
@@ -152,5 +152,5 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
     }
 
     private static IEnumerable<object> Items(object? owner, string property) =>
-        (FlagLibrary.Read(owner, property) as IEnumerable)?.OfType<object>() ?? [];
+        (FeatureManagementAccessor.Read(owner, property) as IEnumerable)?.OfType<object>() ?? [];
 }

@@ -4,13 +4,13 @@ namespace NodeGroups.Values;
 /// regardless of when they started and in which order the writes arrived. An object serves one choice.</summary>
 /// <param name="applied">The settings that apply so far.</param>
 /// <param name="maps">The source of the fallbacks.</param>
-/// <param name="trial">Validates settings.</param>
+/// <param name="validation">Validates settings.</param>
 /// <param name="vetoes">The settings that are rejected without validation.</param>
 internal sealed class SettingChoice(
     SettingSet applied,
     SettingMaps maps,
-    SettingTrial trial,
-    IReadOnlyDictionary<SharedSetting, SettingObjection> vetoes)
+    SettingValidation validation,
+    IReadOnlyDictionary<SharedSetting, SettingRejection> vetoes)
 {
     private SettingSet _chosen = applied;
 
@@ -18,10 +18,10 @@ internal sealed class SettingChoice(
     public SettingOutcome Choose(IReadOnlyCollection<SharedSetting> wanted)
     {
         AdoptFallbacks(wanted);
-        Dictionary<SharedSetting, SettingObjection> rejected = Sift(wanted);
-        if (rejected.Count > 0 && TakeBackDisputed(wanted))
+        Dictionary<SharedSetting, SettingRejection> rejected = ApplyValid(wanted);
+        if (rejected.Count > 0 && RevertDisputed(wanted))
         {
-            rejected = Sift(wanted);
+            rejected = ApplyValid(wanted);
         }
 
         return new SettingOutcome(_chosen, rejected);
@@ -41,7 +41,7 @@ internal sealed class SettingChoice(
         {
             IEnumerable<SharedSetting> newer = fallbacks.SelectMany(ofKey => ofKey.Skip(rank).Take(1))
                 .Where(kept => kept.Entry.Stamp > (_chosen.Find(kept.Key)?.Entry.Stamp ?? 0));
-            Sift([.. hasFallback[false], .. newer]);
+            ApplyValid([.. hasFallback[false], .. newer]);
         }
     }
 
@@ -49,16 +49,16 @@ internal sealed class SettingChoice(
     /// accepted whichever arrived first. All instances return to the state before both, so that the earlier write wins
     /// everywhere.</summary>
     /// <returns>Whether any setting was reverted.</returns>
-    private bool TakeBackDisputed(IReadOnlyCollection<SharedSetting> wanted)
+    private bool RevertDisputed(IReadOnlyCollection<SharedSetting> wanted)
     {
         SharedSetting[] earlier =
         [
             .. wanted.Where(setting => _chosen.Contains(setting) && maps.RefusalsOf(setting).Any())
                 .SelectMany(setting => maps.KeptFor(setting).Take(1))
-                .Where(kept => FindLastingObjection(kept) is null),
+                .Where(kept => FindPermanentRejection(kept) is null),
         ];
         SettingSet undisputed = _chosen.With(earlier);
-        if (earlier.Length == 0 || trial.Judge(_chosen, undisputed) is not null)
+        if (earlier.Length == 0 || validation.Validate(_chosen, undisputed) is not null)
         {
             return false;
         }
@@ -68,13 +68,13 @@ internal sealed class SettingChoice(
     }
 
     /// <summary>Adds the settings that pass validation, and returns the rejected settings.</summary>
-    private Dictionary<SharedSetting, SettingObjection> Sift(IEnumerable<SharedSetting> settings)
+    private Dictionary<SharedSetting, SettingRejection> ApplyValid(IEnumerable<SharedSetting> settings)
     {
-        Dictionary<SharedSetting, SettingObjection> rejected = [];
+        Dictionary<SharedSetting, SettingRejection> rejected = [];
         List<SharedSetting> candidates = [];
         foreach (SharedSetting setting in SharedSetting.InOrder(settings.Where(one => !_chosen.Contains(one))))
         {
-            if (FindLastingObjection(setting) is { } objection)
+            if (FindPermanentRejection(setting) is { } objection)
             {
                 rejected[setting] = objection;
             }
@@ -84,12 +84,12 @@ internal sealed class SettingChoice(
             }
         }
 
-        SettingSieve sieve = new(_chosen, trial.Judge);
-        sieve.Run(candidates);
-        _chosen = sieve.Accepted;
-        return rejected.Concat(sieve.Rejected).ToDictionary();
+        SettingFilter filter = new(_chosen, validation.Validate);
+        filter.Run(candidates);
+        _chosen = filter.Accepted;
+        return rejected.Concat(filter.Rejected).ToDictionary();
     }
 
-    private SettingObjection? FindLastingObjection(SharedSetting setting) =>
-        setting.Fault is { } fault ? new SettingObjection(fault, IsVeto: false) : vetoes.GetValueOrDefault(setting);
+    private SettingRejection? FindPermanentRejection(SharedSetting setting) =>
+        setting.Fault is { } fault ? new SettingRejection(fault, IsVeto: false) : vetoes.GetValueOrDefault(setting);
 }

@@ -5,18 +5,18 @@ namespace NodeGroups.Values;
 /// <summary>Describes for an operator how a write of a shared setting changes the effective configuration, and warns of
 /// likely mistakes. It quotes only shared sections, because other sections may hold secrets.</summary>
 internal sealed class SettingComparison(
-    SettingTrial trial, SharedSections sections, SettingSet before, SettingSet after)
+    SettingValidation validation, SharedSections sections, SettingSet before, SettingSet after)
 {
     private const int PathLimit = 50;
 
     /// <summary>The most paths that a warning names.</summary>
     private const int NamedLimit = 5;
 
-    private readonly Dictionary<string, string?> _unshared = trial.ReadEffective(new SettingSet([]), sections);
-    private readonly Dictionary<string, string?> _before = trial.ReadEffective(before, sections);
-    private readonly Dictionary<string, string?> _after = trial.ReadEffective(after, sections);
-    private readonly Dictionary<Type, SettingReads> _options = trial.RecordOptions(after);
-    private readonly SettingReads _flags = trial.RecordFlags(after);
+    private readonly Dictionary<string, string?> _unshared = validation.ReadEffective(new SettingSet([]), sections);
+    private readonly Dictionary<string, string?> _before = validation.ReadEffective(before, sections);
+    private readonly Dictionary<string, string?> _after = validation.ReadEffective(after, sections);
+    private readonly Dictionary<Type, SettingReads> _options = validation.RecordOptions(after);
+    private readonly SettingReads _flags = validation.RecordFlags(after);
 
     public SettingEffect Describe(SharedSetting written, string? problem)
     {
@@ -41,7 +41,7 @@ internal sealed class SettingComparison(
     private static string? Warn(IEnumerable<string> paths, Func<string, string> sentence)
     {
         string[] all = [.. paths.Order(ConfigurationKeyComparer.Instance)];
-        string named = string.Join(", ", all.Take(NamedLimit).Select(SettingQuote.Path));
+        string named = string.Join(", ", all.Take(NamedLimit).Select(SettingTruncation.Path));
         return all.Length == 0
             ? null
             : sentence(all.Length > NamedLimit ? $"{named} and {all.Length - NamedLimit} more" : named);
@@ -53,12 +53,12 @@ internal sealed class SettingComparison(
     {
         string? text = _after.GetValueOrDefault(path);
         string? meaning = _options.Where(one => after.Layer.Hides(path) && one.Value.Texts.Contains(path))
-            .Select(one => SettingMeaning.Find(one.Key, path, text))
+            .Select(one => SettingInterpretation.Find(one.Key, path, text))
             .FirstOrDefault(static found => found is not null);
         return new PathEffect(
-            SettingQuote.Cut(path),
-            SettingQuote.Cut(_before.GetValueOrDefault(path)),
-            SettingQuote.Cut(text),
+            SettingTruncation.Truncate(path),
+            SettingTruncation.Truncate(_before.GetValueOrDefault(path)),
+            SettingTruncation.Truncate(text),
             IsNew: !_before.ContainsKey(path) && !_unshared.ContainsKey(path),
             meaning);
     }
@@ -73,7 +73,7 @@ internal sealed class SettingComparison(
             + "AddSharedConfiguration, or by a key that was written later.");
 
         string[] unread = [.. FindUnread(typed).Where(path => !overridden.Contains(path))];
-        string hint = unread.Any(static path => SettingPath.IsWithin(path, WholeFlags.Named))
+        string hint = unread.Any(static path => SettingPath.IsWithin(path, FlagCompletion.NamedFlagsPath))
             ? "Check the spelling, and whether a flag of that name under feature_management hides this one."
             : "Check the spelling, unless the application reads the setting directly from IConfiguration.";
         yield return Warn(unread, paths => $"No options or feature flags read {paths}. {hint}");
@@ -82,7 +82,7 @@ internal sealed class SettingComparison(
         // as logging does, reads both, but has no property for the path.
         yield return Warn(
             typed.Texts.Keys.Where(path => typed.Texts[path] is { Length: > 0 }
-                && _options.Any(one => one.Value.Sections.Contains(path) && SettingMeaning.FindType(one.Key, path) is not null)),
+                && _options.Any(one => one.Value.Sections.Contains(path) && SettingInterpretation.FindType(one.Key, path) is not null)),
             static paths => $"The options expect an array or an object at {paths}, so a single value leaves it empty.");
 
         yield return Warn(FindMixed(written, typed), static paths =>
@@ -90,7 +90,7 @@ internal sealed class SettingComparison(
             + $"{paths}.");
 
         yield return Warn(
-            written.Replaced.Where(path => _flags.WholeFlags is not null && WholeFlags.WouldRemoveFlags(path)),
+            written.Replaced.Where(path => _flags.WholeFlags is not null && FlagCompletion.WouldRemoveFlags(path)),
             static paths => $"With CustomConfigurationMergingEnabled, {paths} does not remove the flags of other "
                 + "configuration sources. Turn each flag off instead.");
     }
@@ -116,6 +116,6 @@ internal sealed class SettingComparison(
             && !IsOfAnotherFlag(path));
 
         bool IsOfAnotherFlag(string path) =>
-            _flags.WholeFlags is { } whole && SettingPath.IsWithin(path, WholeFlags.Listed) && !whole.ContainsKey(path);
+            _flags.WholeFlags is { } whole && SettingPath.IsWithin(path, FlagCompletion.ListedFlagsPath) && !whole.ContainsKey(path);
     }
 }

@@ -13,7 +13,7 @@ namespace NodeGroups.Values;
 /// <param name="RefusedStamp">The stamp of the refused write.</param>
 /// <param name="KeptStamp">The stamp of the earlier write; 0 if there is none.</param>
 /// <param name="HasValue">False if the earlier write is a removal, or if there is none.</param>
-/// <param name="VetoedBy">For a <see cref="SettingObjection.IsVeto"/>, the hash of the application; else 0.</param>
+/// <param name="VetoedBy">For a <see cref="SettingRejection.IsVeto"/>, the hash of the application; else 0.</param>
 internal sealed record SettingFallback(
     ulong KeyHash, ulong RefusedStamp, ulong KeptStamp, bool HasValue, ulong VetoedBy)
 {

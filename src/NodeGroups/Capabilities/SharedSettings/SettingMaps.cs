@@ -26,7 +26,7 @@ internal sealed class SettingMaps
 
         foreach (ValueEntry entry in maps[SettingFallback.Map])
         {
-            if (!entry.IsMark && SettingFallback.Parse(entry.Key.Key) is { } fallback)
+            if (!entry.IsTombstone && SettingFallback.Parse(entry.Key.Key) is { } fallback)
             {
                 _kept[fallback] = keys.TryGetValue(fallback.KeyHash, out EntryKey key)
                     ? earlier?._kept.GetValueOrDefault(fallback) ?? ReadKept(key, fallback, entry, sections)
@@ -38,14 +38,14 @@ internal sealed class SettingMaps
     }
 
     /// <summary>Gets the latest write of each key, which can be a removal.</summary>
-    public IReadOnlyCollection<SharedSetting> Present => _present.Values;
+    public IReadOnlyCollection<SharedSetting> Latest => _present.Values;
 
     public IReadOnlyCollection<SettingFallback> Fallbacks => _kept.Keys;
 
     public SharedSetting? Find(string key) => _present.GetValueOrDefault(key);
 
     /// <summary>Returns the latest write of a fallback's key; null if the copy has none.</summary>
-    public SharedSetting? FindPresent(SettingFallback fallback) => _kept[fallback] is { } kept ? Find(kept.Key) : null;
+    public SharedSetting? FindLatest(SettingFallback fallback) => _kept[fallback] is { } kept ? Find(kept.Key) : null;
 
     /// <summary>Returns the fallbacks of the instances that refuse this very write.</summary>
     public IEnumerable<SettingFallback> RefusalsOf(SharedSetting setting) =>

@@ -19,7 +19,7 @@ internal sealed class SharedSetting
     public SharedSetting(ValueEntry entry, SharedSections sections)
     {
         Entry = entry;
-        if (entry.IsMark)
+        if (entry.IsTombstone)
         {
             return;
         }

@@ -10,55 +10,55 @@ namespace NodeGroups.Values;
 internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigurationSource
 {
     private volatile SettingLayer _published = new([]);
-    private volatile Trial? _trial;
+    private volatile Validation? _validation;
     private volatile CompletedLayer? _completed;
 
     public SharedSettingsProvider()
     {
         // Microsoft.FeatureManagement reads Data by reflection and keeps the object, so Data must be a live view that
         // also shows settings under validation.
-        Data = new SettingDataView(ReadWholeFlags, path => OwnTrial?.Reads?.Texts.Add(path));
+        Data = new SettingDataView(ReadWholeFlags, path => ThreadValidation?.Reads?.Texts.Add(path));
     }
 
     /// <summary>Gets or sets the configuration to which this provider was added. It is set before the first setting.</summary>
     public IConfigurationRoot Root { get; set; } = new ConfigurationRoot([]);
 
-    /// <summary>Gets whether this thread is within <see cref="Pretend"/>.</summary>
-    public bool IsOnTrial => OwnTrial is not null;
+    /// <summary>Gets whether this thread is within <see cref="RunWithCandidate"/>.</summary>
+    public bool IsValidating => ThreadValidation is not null;
 
-    private Trial? OwnTrial => _trial is { } trial && trial.Thread == Environment.CurrentManagedThreadId ? trial : null;
+    private Validation? ThreadValidation => _validation is { } validation && validation.Thread == Environment.CurrentManagedThreadId ? validation : null;
 
-    private SettingLayer Layer => OwnTrial?.Layer ?? _published;
+    private SettingLayer Layer => ThreadValidation?.Layer ?? _published;
 
     private IEnumerable<IConfigurationProvider> Beneath => Root.Providers.TakeWhile(provider => provider != this);
 
     /// <summary>Runs a function with candidate settings that only the current thread sees. A request therefore never
     /// sees an invalid value, even during validation.</summary>
-    public T Pretend<T>(SettingLayer layer, Func<T> read)
+    public T RunWithCandidate<T>(SettingLayer layer, Func<T> read)
     {
-        _trial = new Trial(Environment.CurrentManagedThreadId, layer, Reads: null);
+        _validation = new Validation(Environment.CurrentManagedThreadId, layer, Reads: null);
         try
         {
             return read();
         }
         finally
         {
-            _trial = null;
+            _validation = null;
         }
     }
 
-    /// <summary>Records what an action reads, within <see cref="Pretend"/>.</summary>
+    /// <summary>Records what an action reads, within <see cref="RunWithCandidate"/>.</summary>
     public void Record(SettingReads reads, Action read)
     {
-        Trial trial = _trial!;
-        _trial = trial with { Reads = reads };
+        Validation validation = _validation!;
+        _validation = validation with { Reads = reads };
         try
         {
             read();
         }
         finally
         {
-            _trial = trial;
+            _validation = validation;
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
 
     public override bool TryGet(string key, out string? value)
     {
-        OwnTrial?.Reads?.Texts.Add(key);
+        ThreadValidation?.Reads?.Texts.Add(key);
         SettingLayer layer = Layer;
 
         // A provider can hide a value only by returning null. The binder overwrites a property's default with that
@@ -92,7 +92,7 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
 
     public override IEnumerable<string> GetChildKeys(IEnumerable<string> earlierKeys, string? parentPath)
     {
-        OwnTrial?.Reads?.Sections.Add(parentPath ?? "");
+        ThreadValidation?.Reads?.Sections.Add(parentPath ?? "");
         SettingLayer layer = Layer;
         IEnumerable<string> kept = parentPath is not null && layer.Replaces(parentPath) ? [] : earlierKeys;
 
@@ -118,15 +118,15 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
         IChangeToken version = Root.GetReloadToken();
         if (_completed is not { } completed || completed.Layer != layer || completed.Version != version)
         {
-            completed = new CompletedLayer(layer, version, WholeFlags.Complete(layer, [.. Beneath]));
+            completed = new CompletedLayer(layer, version, FlagCompletion.Complete(layer, [.. Beneath]));
             _completed = completed;
         }
 
-        OwnTrial?.Reads?.WholeFlags = completed.Texts;
+        ThreadValidation?.Reads?.WholeFlags = completed.Texts;
         return completed.Texts;
     }
 
-    private sealed record Trial(int Thread, SettingLayer Layer, SettingReads? Reads);
+    private sealed record Validation(int Thread, SettingLayer Layer, SettingReads? Reads);
 
     private sealed record CompletedLayer(SettingLayer Layer, IChangeToken Version, Dictionary<string, string?> Texts);
 }

@@ -22,13 +22,13 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
     }
 
     /// <summary>Returns as many leading entries as fit into one message, but at least one.</summary>
-    public static List<LedgerEntry> Cut(List<LedgerEntry> entries, int frameBytes, out bool hasMore)
+    public static List<LedgerEntry> TakeBatch(List<LedgerEntry> entries, int frameBytes, out bool hasMore)
     {
-        int room = Math.Min(BatchBytes, frameBytes / 2);
+        int space = Math.Min(BatchBytes, frameBytes / 2);
         int count = 0;
-        while (count < entries.Count && (count == 0 || room >= JsonSize.Of(entries[count])))
+        while (count < entries.Count && (count == 0 || space >= JsonSize.Of(entries[count])))
         {
-            room -= JsonSize.Of(entries[count++]);
+            space -= JsonSize.Of(entries[count++]);
         }
 
         hasMore = count < entries.Count;
@@ -104,9 +104,9 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
             bool hasMore = true;
             for (int round = 0; hasMore && round < RoundLimit; round++)
             {
-                LedgerQuestion question = new(shared.Name, shared.Read((ledger, _) => ledger.Marks()));
+                LedgerRequest request = new(shared.Name, shared.Read((ledger, _) => ledger.GetVersions()));
                 LedgerDifference difference =
-                    await node.CallAsync(other, LedgerMethods.Compare, question, options).ConfigureAwait(false);
+                    await node.CallAsync(other, LedgerMethods.Compare, request, options).ConfigureAwait(false);
                 if (takesOptions)
                 {
                     AdoptOptions(shared.Name, difference.Options);
@@ -119,7 +119,7 @@ internal sealed class LedgerComparer(NodeContext context, ILogger logger)
                 hasMore = difference.HasMore;
                 if (difference.Wanted.Count > 0)
                 {
-                    List<LedgerEntry> wanted = Cut(
+                    List<LedgerEntry> wanted = TakeBatch(
                         shared.Read((ledger, now) => ledger.Export(difference.Wanted, now)),
                         context.Runtime.PayloadLimit,
                         out bool wantsMore);

@@ -41,7 +41,7 @@ internal sealed record LedgerEntry
 
     /// <summary>Returns whether another entry under the same key has the same effect, regardless of its
     /// writer.</summary>
-    public bool StatesSame(LedgerEntry other) => this switch
+    public bool HasSameEffect(LedgerEntry other) => this switch
     {
         { Service: { } service } => other.Service?.IsSameAs(service) == true,
         { Schedule: { } schedule } => other.Schedule?.IsSameAs(schedule) == true,
@@ -51,7 +51,7 @@ internal sealed record LedgerEntry
     /// <summary>Returns whether the schedule of an older entry under the same key must restart. If two nodes create the
     /// same scheduled message, the winner's timing applies. A scheduled call is aligned instead, because a restart
     /// would cancel or repeat a run.</summary>
-    public bool Replaces(LedgerEntry older) => !StatesSame(older) || (IsScheduledMessage && Writer != older.Writer);
+    public bool Replaces(LedgerEntry older) => !HasSameEffect(older) || (IsScheduledMessage && Writer != older.Writer);
 
     public bool IsNewerThan(long version, NodeId writer) =>
         Version > version || (Version == version && Writer > writer);

@@ -10,7 +10,7 @@ namespace NodeGroups;
     MaxDepth = 32,
     Converters = [typeof(AnyJsonConverter)])]
 [JsonSerializable(typeof(LedgerChange))]
-[JsonSerializable(typeof(LedgerAnswer))]
-[JsonSerializable(typeof(LedgerQuestion))]
+[JsonSerializable(typeof(LedgerReply))]
+[JsonSerializable(typeof(LedgerRequest))]
 [JsonSerializable(typeof(LedgerDifference))]
 internal sealed partial class LedgerJson : JsonSerializerContext;

@@ -5,7 +5,7 @@ namespace NodeGroups;
 /// <summary>A request that carries entries for a group's ledger of services and schedules.</summary>
 internal sealed record LedgerChange(GroupName Group, IReadOnlyList<LedgerEntry> Entries)
 {
-    /// <summary>Gets the services whose own code waits for the change; see <see cref="ServiceCode.Waiting"/>.</summary>
+    /// <summary>Gets the services whose own code waits for the change; see <see cref="ServiceCodeRunner.Waiting"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Waiting { get; init; }
 }
@@ -14,19 +14,19 @@ internal sealed record LedgerChange(GroupName Group, IReadOnlyList<LedgerEntry> 
 /// <param name="IsStale">Whether the member knows a newer entry, and changed nothing.</param>
 /// <param name="HasChanged">Whether anything changed on the member.</param>
 /// <param name="Version">The highest version in the member's ledger.</param>
-internal sealed record LedgerAnswer(bool IsStale, bool HasChanged, long Version);
+internal sealed record LedgerReply(bool IsStale, bool HasChanged, long Version);
 
 /// <summary>The key and version of one service or schedule, by which two members compare their ledgers.</summary>
-internal sealed record LedgerMark(string Key, long Version, NodeId Writer);
+internal sealed record LedgerVersion(string Key, long Version, NodeId Writer);
 
 /// <summary>The count and hash of a group's services and schedules. Members with equal summaries skip the full
 /// comparison.</summary>
 internal sealed record LedgerSummary(GroupName Group, int Count, ulong Hash);
 
 /// <summary>A request for the services and schedules that the sender lacks, or has in an older version.</summary>
-internal sealed record LedgerQuestion(GroupName Group, IReadOnlyList<LedgerMark> Known);
+internal sealed record LedgerRequest(GroupName Group, IReadOnlyList<LedgerVersion> Known);
 
-/// <summary>The reply to a <see cref="LedgerQuestion"/>, with the services and schedules in which two members
+/// <summary>The reply to a <see cref="LedgerRequest"/>, with the services and schedules in which two members
 /// differ.</summary>
 /// <param name="Entries">Entries that the requester lacks, as many as fit into a message.</param>
 /// <param name="HasMore">Whether the requester lacks more.</param>

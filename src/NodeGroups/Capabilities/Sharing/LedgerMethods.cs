@@ -10,11 +10,11 @@ internal static class LedgerMethods
 {
     /// <summary>Applies one change. A request without an entry only checks whether the application allows
     /// changes.</summary>
-    public static RpcMethod<LedgerChange, LedgerAnswer> Change { get; } =
+    public static RpcMethod<LedgerChange, LedgerReply> Change { get; } =
         RpcMethod.Create(
             "nodegroups.ledger.change",
             static () => LedgerJson.Default.LedgerChange,
-            static () => LedgerJson.Default.LedgerAnswer);
+            static () => LedgerJson.Default.LedgerReply);
 
     public static RpcMethod<LedgerChange, Nothing> Merge { get; } =
         RpcMethod.Create(
@@ -22,10 +22,10 @@ internal static class LedgerMethods
             static () => LedgerJson.Default.LedgerChange,
             static () => NothingJson.Default.Nothing);
 
-    public static RpcMethod<LedgerQuestion, LedgerDifference> Compare { get; } =
+    public static RpcMethod<LedgerRequest, LedgerDifference> Compare { get; } =
         RpcMethod.Create(
             "nodegroups.ledger.compare",
-            static () => LedgerJson.Default.LedgerQuestion,
+            static () => LedgerJson.Default.LedgerRequest,
             static () => LedgerJson.Default.LedgerDifference);
 
     public static RpcMethod<LedgerSummary, bool> IsSame { get; } =
@@ -34,16 +34,16 @@ internal static class LedgerMethods
     public static void Register(NodeContext context, LedgerKeeper ledgers)
     {
         HandlerTable handlers = context.Dispatcher.Handlers;
-        LibraryHandlers.Add(handlers, Compare, question => AnswerComparison(context, ledgers, question));
+        LibraryHandlers.Add(handlers, Compare, request => ReplyToComparison(context, ledgers, request));
         LibraryHandlers.Add(handlers, IsSame, theirs =>
             ledgers.Get(theirs.Group).Summarize() == theirs && !ledgers.IsCatchingUp(theirs.Group));
         LibraryHandlers.Add(handlers, Change, ChangeAsync, context.Permission);
         LibraryHandlers.Add(handlers, Merge, MergeAsync, isGossiped: true);
 
-        async ValueTask<LedgerAnswer> ChangeAsync(LedgerChange change, CallContext call, CancellationToken token) =>
+        async ValueTask<LedgerReply> ChangeAsync(LedgerChange change, CallContext call, CancellationToken token) =>
             change.Entries switch
             {
-                [] => new LedgerAnswer(IsStale: false, HasChanged: false, Version: 0),
+                [] => new LedgerReply(IsStale: false, HasChanged: false, Version: 0),
                 [var entry] =>
                     await ledgers.Get(change.Group).ApplyAsync(entry, WaitingFor(change)).ConfigureAwait(false),
                 _ => throw new CallRefusedException(
@@ -58,7 +58,7 @@ internal static class LedgerMethods
             await shared.MergeAsync([.. change.Entries.Where(entry => !call.IsGossip || entry.Schedule is null)]).ConfigureAwait(false);
             if (call.IsGossip)
             {
-                await ledgers.FetchRhythmsAsync(shared, change.Entries, call.Caller).WaitAsync(token).ConfigureAwait(false);
+                await ledgers.FetchSchedulesAsync(shared, change.Entries, call.Caller).WaitAsync(token).ConfigureAwait(false);
             }
 
             return default;
@@ -84,25 +84,25 @@ internal static class LedgerMethods
         context.Permission.Demand(call);
     }
 
-    private static LedgerDifference AnswerComparison(
-        NodeContext context, LedgerKeeper ledgers, LedgerQuestion question)
+    private static LedgerDifference ReplyToComparison(
+        NodeContext context, LedgerKeeper ledgers, LedgerRequest request)
     {
-        Require(question.Known);
+        Require(request.Known);
         List<string> wanted = [];
-        List<LedgerEntry> newer = LedgerComparer.Cut(
-            ledgers.Get(question.Group).Read((ledger, now) => ledger.Compare(question.Known, now, out wanted)),
+        List<LedgerEntry> newer = LedgerComparer.TakeBatch(
+            ledgers.Get(request.Group).Read((ledger, now) => ledger.Compare(request.Known, now, out wanted)),
             context.Runtime.PayloadLimit,
             out bool hasMore);
         GroupOptions options =
-            context.Groups.Find(question.Group)?.Options ?? context.Options.GroupDefaults;
+            context.Groups.Find(request.Group)?.Options ?? context.Options.GroupDefaults;
         return new LedgerDifference(newer, hasMore, wanted, GroupOptionsData.From(options))
         {
-            IsCatchingUp = ledgers.IsCatchingUp(question.Group),
+            IsCatchingUp = ledgers.IsCatchingUp(request.Group),
         };
     }
 
     private static IReadOnlyList<string> WaitingFor(LedgerChange change) =>
-        [.. (change.Waiting ?? []).OfType<string>().Take(ServiceWaits.ChainLimit)];
+        [.. (change.Waiting ?? []).OfType<string>().Take(ServiceWaitGraph.ChainLimit)];
 
     private static void Require<T>(IReadOnlyList<T?>? list)
         where T : class

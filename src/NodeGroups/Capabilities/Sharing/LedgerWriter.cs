@@ -14,7 +14,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
     private static readonly CallOptions s_serviceOptions =
         CallOptions.Default with { Timeout = ServiceHost.ChangeTimeout };
 
-    private static readonly CallOptions s_questionOptions =
+    private static readonly CallOptions s_vetoOptions =
         CallOptions.Default with { Timeout = TimeSpan.FromSeconds(2) };
 
     /// <summary>Returns the schedules of a group that run on this node.</summary>
@@ -76,14 +76,14 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         IGroup group, ScheduleId schedule, CancellationToken cancellationToken) =>
         WriteAsync(group, new LedgerEntry { Key = LedgerEntry.KeyOf(schedule) }, cancellationToken);
 
-    private static GroupReply<bool> ToOutcomes(GroupReply<LedgerAnswer> answers, HashSet<NodeId> changed)
+    private static GroupReply<bool> ToOutcomes(GroupReply<LedgerReply> answers, HashSet<NodeId> changed)
     {
         CallError conflict = new(
             ReplyStatus.Faulted,
             CallResult.Refused,
             "Another node changed the same service or schedule concurrently, and its change won.");
         CallFailure overtaken = new(conflict, LedgerMethods.Change.Name);
-        return new GroupReply<bool>([.. answers.Select(answer => answer.TryGetValue(out LedgerAnswer? value)
+        return new GroupReply<bool>([.. answers.Select(answer => answer.TryGetValue(out LedgerReply? value)
             ? new MemberReply<bool>(
                 answer.Member, changed.Contains(answer.Member.Id), value.IsStale ? overtaken : null, answer.Latency)
             : new MemberReply<bool>(answer.Member, false, answer.Failure, answer.Latency))]);
@@ -125,8 +125,8 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
             return null;
         }
 
-        GroupReply<LedgerAnswer> answers = await group.CallAllAsync(
-            LedgerMethods.Change, new LedgerChange(group.Name, []), s_questionOptions, cancellationToken)
+        GroupReply<LedgerReply> answers = await group.CallAllAsync(
+            LedgerMethods.Change, new LedgerChange(group.Name, []), s_vetoOptions, cancellationToken)
             .ConfigureAwait(false);
         if (answers.FirstOrDefault(static answer => answer.Error?.Reason == CallResult.Refused) is not { } veto)
         {
@@ -158,7 +158,7 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
 
         bool isService = LedgerRules.ServiceOf(entry) is not null;
         CallOptions options = isService ? s_serviceOptions : CallOptions.Default;
-        IReadOnlyList<string> waiting = isService ? ServiceCode.Waiting : [];
+        IReadOnlyList<string> waiting = isService ? ServiceCodeRunner.Waiting : [];
         long version = ledgers.NextVersion(ledgers.Find(group.Name)?.Version ?? 0);
 
         // A member that applied an earlier attempt reports no change for a later attempt.
@@ -167,10 +167,10 @@ internal sealed class LedgerWriter(NodeContext context, LedgerKeeper ledgers)
         {
             LedgerChange change = new(group.Name, [entry with { Version = version, Writer = context.Id }]);
             LedgerChange request = waiting.Count > 0 ? change with { Waiting = waiting } : change;
-            GroupReply<LedgerAnswer> answers = await group
+            GroupReply<LedgerReply> answers = await group
                 .CallAllAsync(LedgerMethods.Change, request, options, cancellationToken).ConfigureAwait(false);
             changed.UnionWith(answers
-                .Where(static answer => answer.TryGetValue(out LedgerAnswer? value) && value.HasChanged)
+                .Where(static answer => answer.TryGetValue(out LedgerReply? value) && value.HasChanged)
                 .Select(static answer => answer.Member.Id));
             version = answers.Results.Select(answer => answer.Version)
                 .Where(known => GroupLedger.IsPlausible(known, version)).Append(version).Max();

@@ -62,7 +62,7 @@ internal sealed class SharedGroup
     /// <param name="waiting">The services whose own code waits for this change.</param>
     /// <exception cref="CallRefusedException">The entry breaks a rule or exceeds a limit, or its service
     /// failed.</exception>
-    public async Task<LedgerAnswer> ApplyAsync(LedgerEntry? entry, IReadOnlyList<string> waiting)
+    public async Task<LedgerReply> ApplyAsync(LedgerEntry? entry, IReadOnlyList<string> waiting)
     {
         LedgerRules.ThrowIfInvalid(entry);
         return await AdoptAsync(entry, waiting).ConfigureAwait(false);
@@ -129,7 +129,7 @@ internal sealed class SharedGroup
         lock (_lock)
         {
             MonotonicTime now = Now;
-            _ledger.Forget(now);
+            _ledger.PruneTombstones(now);
             return read(_ledger, now);
         }
     }
@@ -167,13 +167,13 @@ internal sealed class SharedGroup
     private static bool IsSameWrite(LedgerEntry one, LedgerEntry other) =>
         (one.Key, one.Version, one.Writer) == (other.Key, other.Version, other.Writer);
 
-    private async Task<LedgerAnswer> AdoptAsync(LedgerEntry entry, IReadOnlyList<string> waiting)
+    private async Task<LedgerReply> AdoptAsync(LedgerEntry entry, IReadOnlyList<string> waiting)
     {
         await _predecessor.ConfigureAwait(false);
         bool changed;
         lock (_lock)
         {
-            if (Refuse(entry) is { } refusal)
+            if (FindRefusal(entry) is { } refusal)
             {
                 throw refusal;
             }
@@ -182,9 +182,9 @@ internal sealed class SharedGroup
             {
                 Adopt(entry);
             }
-            else if (_ledger.Find(entry.Key)?.StatesSame(entry) != true)
+            else if (_ledger.Find(entry.Key)?.HasSameEffect(entry) != true)
             {
-                return new LedgerAnswer(IsStale: true, HasChanged: false, _ledger.Version);
+                return new LedgerReply(IsStale: true, HasChanged: false, _ledger.Version);
             }
 
             changed = _changes.Any(change => IsSameWrite(change, entry));
@@ -195,7 +195,7 @@ internal sealed class SharedGroup
             await _services.UpdateAsync(service, waiting, retries: false).ConfigureAwait(false);
         }
 
-        return new LedgerAnswer(IsStale: false, changed, Version);
+        return new LedgerReply(IsStale: false, changed, Version);
     }
 
     private async Task MergeAsync(LedgerEntry entry)
@@ -209,7 +209,7 @@ internal sealed class SharedGroup
                 return;
             }
 
-            refusal = Refuse(entry);
+            refusal = FindRefusal(entry);
         }
 
         if (refusal is not null)
@@ -234,7 +234,7 @@ internal sealed class SharedGroup
             : null;
 
     /// <summary>Returns why an entry cannot be adopted; null if it can, or is known.</summary>
-    private CallRefusedException? Refuse(LedgerEntry entry)
+    private CallRefusedException? FindRefusal(LedgerEntry entry)
     {
         if (!GroupLedger.IsPlausible(entry.Version, _ledger.Version))
         {

@@ -6,8 +6,8 @@ namespace NodeGroups.Values;
 /// Thread-safe.</summary>
 internal sealed class GroupValues : IDisposable
 {
-    private static readonly TimeSpan s_firstCopyLimit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_advancingCopyLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_firstCopyTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_advancingCopyTimeout = TimeSpan.FromMinutes(5);
 
     private readonly NodeContext _context;
     private readonly ValueRepair _repair;
@@ -15,14 +15,14 @@ internal sealed class GroupValues : IDisposable
     private readonly bool _hasStore;
     private readonly ulong _era;
 
-    public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueReport report, ulong era)
+    public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueDiagnostics report, ulong era)
     {
         _context = context;
         _hasStore = store is not null;
         _era = era;
         Copy = new ValueCopy(group.Name, store, report);
         Peers = new ValuePeers(context, group, report);
-        Intake = new ValueIntake(Copy, group.Name == GroupName.All ? new TagBoard(context, Copy) : null);
+        Intake = new ValueIntake(Copy, group.Name == GroupName.All ? new MemberTagTable(context, Copy) : null);
         _repair = new ValueRepair(Peers, Copy, Intake);
         Server = new ValueServer(Peers, Copy, Intake);
     }
@@ -64,7 +64,7 @@ internal sealed class GroupValues : IDisposable
     /// <summary>Waits for the first copy while the transfer makes progress, up to five minutes. Logs a warning on
     /// timeout.</summary>
     public Task WaitForFirstCopyAsync(CancellationToken cancellationToken) =>
-        WaitForFirstCopyAsync(s_advancingCopyLimit, cancellationToken);
+        WaitForFirstCopyAsync(s_advancingCopyTimeout, cancellationToken);
 
     /// <summary>Waits up to five seconds for the first copy. Logs a warning on timeout.</summary>
     public Task WaitBrieflyForFirstCopyAsync(CancellationToken cancellationToken) =>
@@ -87,7 +87,7 @@ internal sealed class GroupValues : IDisposable
         ValueEntry entry =
             Copy.Write(new EntryKey(map, key), value, _context.Id, _context.Options.TimeProvider.GetUtcNow());
         Gossip.Send(entry);
-        WriteOutcome outcome = await new WriteConfirmation(Peers, Copy, entry).RunAsync(_hasStore, cancellationToken)
+        WriteOutcome outcome = await new WriteAckWaiter(Peers, Copy, entry).RunAsync(_hasStore, cancellationToken)
             .ConfigureAwait(false);
         Copy.Report.OnWritten(outcome.Result);
         return outcome;
@@ -104,7 +104,7 @@ internal sealed class GroupValues : IDisposable
 
         // The store takes no entries before the first copy.
         ValueHandOver handOver = new(Peers, Copy, Intake);
-        TimeSpan limit = budget.Left(ShutdownStep.Values) ?? TimeSpan.Zero;
+        TimeSpan limit = budget.TimeLeftFor(ShutdownStep.Values) ?? TimeSpan.Zero;
         if (!await handOver.RunAsync(limit, budget.Overtime, budget.HostTimeout).ConfigureAwait(false)
             && !(_hasStore && Copy.HasFirstCopy))
         {
@@ -126,7 +126,7 @@ internal sealed class GroupValues : IDisposable
         {
             try
             {
-                await Copy.Settled.WaitAsync(s_firstCopyLimit, Time, cancellationToken).ConfigureAwait(false);
+                await Copy.Settled.WaitAsync(s_firstCopyTimeout, Time, cancellationToken).ConfigureAwait(false);
                 return;
             }
             catch (TimeoutException)
@@ -152,11 +152,11 @@ internal sealed class GroupValues : IDisposable
                 nameof(key));
         }
 
-        int frameRoom = _context.Runtime.PayloadLimit - EntryWire.MessageBytes;
-        if (value?.Length > Math.Min(ValueLimits.ValueBytes, frameRoom))
+        int frameCapacity = _context.Runtime.PayloadLimit - EntryWire.MessageBytes;
+        if (value?.Length > Math.Min(ValueLimits.ValueBytes, frameCapacity))
         {
-            string limit = frameRoom < ValueLimits.ValueBytes
-                ? $"{frameRoom} fit in a frame (Transport.FrameBytes)"
+            string limit = frameCapacity < ValueLimits.ValueBytes
+                ? $"{frameCapacity} fit in a frame (Transport.FrameBytes)"
                 : $"{ValueLimits.ValueBytes} (32 KiB) are allowed";
             throw new ArgumentException(
                 $"The value has {value.Length} bytes of JSON, but at most {limit}.", nameof(value));

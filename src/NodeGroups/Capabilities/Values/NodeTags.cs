@@ -7,12 +7,12 @@ namespace NodeGroups.Values;
 /// A node's tags are one entry among the shared values of <c>all</c>. So a joining node receives the members' tags with
 /// its first copy, and comparisons repair what gossip misses. The joining node sends its own tags to its seed node,
 /// which forwards the tags of many nodes in one message. A node gossips later changes itself, at most once a second,
-/// because each change creates a new view on every member. <see cref="TagBoard"/> applies received tags to the views.
+/// because each change creates a new view on every member. <see cref="MemberTagTable"/> applies received tags to the views.
 /// </remarks>
 internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasStore)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan s_timeToNoticeKill = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_crashDetectionDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>The timeout is long, so that a busy seed node does not make all joining nodes fall back to gossip. A
     /// call to a dead seed node fails sooner.</summary>
@@ -22,7 +22,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     /// nodes.</summary>
     private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(2);
 
-    private readonly List<ValueEntry> _ofNewNodes = [];
+    private readonly List<ValueEntry> _toForward = [];
     private readonly SortedDictionary<string, string> _libraryTags = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, string> _flags = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
@@ -42,7 +42,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     }
 
     /// <summary>Adds the configured tags to this node's own views.</summary>
-    public void Show()
+    public void ApplyToViews()
     {
         lock (_lock)
         {
@@ -64,7 +64,7 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
     {
         lock (_lock)
         {
-            _ofNewNodes.Add(tags);
+            _toForward.Add(tags);
             if (_isForwarding)
             {
                 return;
@@ -212,14 +212,14 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
             return false;
         }
 
-        await Task.Delay(ForwardingPause + s_timeToNoticeKill, context.Options.TimeProvider, context.Runtime.Stopped)
+        await Task.Delay(ForwardingPause + s_crashDetectionDelay, context.Options.TimeProvider, context.Runtime.Stopped)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return all.Peers.Group.View.Contains(seed.Id);
     }
 
     private async Task ForwardAllAsync()
     {
-        while (TakeOfNewNodes() is { Count: > 0 } entries)
+        while (TakeBatchToForward() is { Count: > 0 } entries)
         {
             if (all.Peers.Partners.AreCallsCheaperThanGossip())
             {
@@ -238,13 +238,13 @@ internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasSto
         }
     }
 
-    private List<ValueEntry> TakeOfNewNodes()
+    private List<ValueEntry> TakeBatchToForward()
     {
         lock (_lock)
         {
             List<ValueEntry> entries =
-                EntryWire.TakeFitting(_ofNewNodes, EntryWire.SizeOf, all.Peers.BatchBytes, out _);
-            _ofNewNodes.RemoveRange(0, entries.Count);
+                EntryWire.TakeFitting(_toForward, EntryWire.SizeOf, all.Peers.BatchBytes, out _);
+            _toForward.RemoveRange(0, entries.Count);
             _isForwarding = entries.Count > 0;
             return entries;
         }

@@ -121,7 +121,7 @@ internal sealed class SharedValues<T>(GroupValues group, ValueMap<T> map) : ISha
                     $"The JSON has none of the properties that the type requires: {foreign.Parameters}.");
                 break;
             case { } mismatch:
-                _copy.Report.OnLacking(_copy.Group, entry.Key, mismatch.Parameters);
+                _copy.Report.OnMissingParameters(_copy.Group, entry.Key, mismatch.Parameters);
                 break;
         }
 

@@ -19,7 +19,7 @@ internal sealed class ValueKeeper
     {
         _context = context;
         Store = store;
-        Report = new ValueReport(
+        Report = new ValueDiagnostics(
             context.Options.LoggerFactory.CreateLogger(LogCategories.Values), context.Options.TimeProvider);
         All = new GroupValues(context, context.Groups.GetOrAdd(GroupName.All), store, Report, NextEra());
         _groups.Add(GroupName.All.Value, All);
@@ -43,7 +43,7 @@ internal sealed class ValueKeeper
 
     public IValueStore? Store { get; }
 
-    public ValueReport Report { get; }
+    public ValueDiagnostics Report { get; }
 
     public GroupValues All { get; }
 
@@ -69,7 +69,7 @@ internal sealed class ValueKeeper
     {
         if (StartsWithTags)
         {
-            Tags.Show();
+            Tags.ApplyToViews();
             _context.Runtime.CatchUp();
         }
     }

@@ -25,26 +25,26 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
 
     /// <summary>Parses a host that is an IP address. An IPv4-mapped IPv6 address becomes IPv4.</summary>
     /// <returns>The address; null if the host is a name.</returns>
-    public static IPAddress? Read(string host) => IPAddress.TryParse(host, out IPAddress? ip) ? Plain(ip) : null;
+    public static IPAddress? ParseAddress(string host) => IPAddress.TryParse(host, out IPAddress? ip) ? Plain(ip) : null;
 
     /// <summary>Finds the addresses of a host. If the look-up fails or takes too long, returns the last good
     /// answer.</summary>
     /// <param name="host">A name or an IP address.</param>
-    /// <param name="patience">The time limit of the look-up.</param>
+    /// <param name="timeout">The time limit of the look-up.</param>
     /// <param name="cancellationToken">Cancels waiting.</param>
     /// <returns>At least one address, in the order to try them.</returns>
     /// <exception cref="SocketException">There is no host of that name, or the look-up failed.</exception>
     /// <exception cref="TimeoutException">The look-up took too long.</exception>
     public async ValueTask<IPAddress[]> FindAsync(
-        string host, TimeSpan patience, CancellationToken cancellationToken)
+        string host, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        if (Read(host) is { } ip)
+        if (ParseAddress(host) is { } ip)
         {
             return [ip];
         }
 
         LookUp running = GetOrStart(host, out IPAddress[]? known);
-        TimeSpan left = known is null ? patience : patience - timeProvider.GetElapsedTime(running.StartedAt);
+        TimeSpan left = known is null ? timeout : timeout - timeProvider.GetElapsedTime(running.StartedAt);
         try
         {
             return await running.Task
@@ -52,14 +52,14 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
                 .ConfigureAwait(false);
         }
         catch (Exception e)
-            when (known is not null && (e is TimeoutException || (e is SocketException && !IsAnswer(e))))
+            when (known is not null && (e is TimeoutException || (e is SocketException && !IsHostNotFound(e))))
         {
             return known;
         }
     }
 
     /// <summary>Returns whether an error is the definite reply that the host does not exist.</summary>
-    public static bool IsAnswer(Exception e) =>
+    public static bool IsHostNotFound(Exception e) =>
         e is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData };
 
     private static IPAddress Plain(IPAddress ip) => ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip;
@@ -127,7 +127,7 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
             {
                 // The system throws other exceptions for malformed names.
                 e = e is SocketException ? e : new SocketException((int)SocketError.HostNotFound);
-                End(next, found: null, isForgotten: IsAnswer(e));
+                End(next, found: null, isForgotten: IsHostNotFound(e));
                 next.SetException(e);
 
                 // Observe the exception, because all callers may have stopped waiting.

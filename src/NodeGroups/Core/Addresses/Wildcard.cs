@@ -7,6 +7,6 @@ namespace NodeGroups.Transport;
 internal static class Wildcard
 {
     /// <summary>Returns whether a host is <c>0.0.0.0</c> or <c>::</c> in any notation.</summary>
-    public static bool Is(string host) => HostResolver.Read(host) is { } ip
+    public static bool Is(string host) => HostResolver.ParseAddress(host) is { } ip
         && (ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
 }

@@ -18,7 +18,7 @@ internal sealed class CallBalancer(INodeLoop loop)
 
     /// <summary>Shuffles the members, and moves suspect members to the end. Slow members go just before them, if the
     /// rest have <see cref="SpareCapacity{TService}"/>.</summary>
-    public void Draw(Member[] members, GroupName group, string method)
+    public void Order(Member[] members, GroupName group, string method)
     {
         loop.Random.Shuffle(members);
         foreach (Member member in members)

@@ -27,7 +27,7 @@ internal static class CallErrors
             + ExceptionText.Describe(cause);
 
         // The cause may quote the reply.
-        message = WireLimits.CutErrorText(PrintableText.From(message));
+        message = WireLimits.TruncateErrorText(PrintableText.From(message));
         return new CallFailure(new CallError(ReplyStatus.Faulted, CallResult.Replied, message), method, cause);
     }
 

@@ -8,22 +8,22 @@ namespace NodeGroups.Runtime;
 /// <c>01</c> if there is no trace. Older nodes still read the same trace from it.</remarks>
 internal static class CallOrigin
 {
-    private const string HandlerMark = "01";
+    private const string HandlerPrefix = "01";
 
     /// <summary>Returns the trace context and flag for a call that the current code makes.</summary>
     public static string Write(bool isFromHandler)
     {
         string trace = Activity.Current switch
         {
-            PassingTrace { ParentId: { } caller } => caller,
+            PropagatedTrace { ParentId: { } caller } => caller,
             { IdFormat: ActivityIdFormat.W3C, Id: { } id } => id,
             _ => string.Empty,
         };
         return !isFromHandler ? trace
-            : trace.Length == 0 ? HandlerMark
-            : string.Concat(HandlerMark, trace.AsSpan(HandlerMark.Length));
+            : trace.Length == 0 ? HandlerPrefix
+            : string.Concat(HandlerPrefix, trace.AsSpan(HandlerPrefix.Length));
     }
 
     /// <summary>Returns whether a handler made the call.</summary>
-    public static bool IsFromHandler(string origin) => origin.StartsWith(HandlerMark, StringComparison.Ordinal);
+    public static bool IsFromHandler(string origin) => origin.StartsWith(HandlerPrefix, StringComparison.Ordinal);
 }

@@ -51,7 +51,7 @@ internal abstract class CallWaiter : ILoopInput
     }
 
     /// <summary>Notifies the handler that made this call, if any, of its end.</summary>
-    public void EndWithin() => _caller?.OnCallEnded();
+    public void NotifyCallingHandler() => _caller?.OnCallEnded();
 
     /// <summary>Ends the call, once.</summary>
     public abstract void End();

@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Makes this node's outgoing calls: serializes the argument, posts the call to the node's loop, and reads the
 /// reply.</summary>
-internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments? arguments = null)
+internal sealed class Caller(INodeLoop loop, PendingCalls calls, ArgumentBackpressure? arguments = null)
 {
     public INodeLoop Loop => loop;
 
@@ -41,7 +41,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
 
         ReplyWaiter waiter = new();
         ValueTask posting = PostAsync(waiter, call, cancellationToken);
-        return posting.IsCompletedSuccessfully ? waiter.WaitAsync() : WaitForRoomAsync(posting, waiter);
+        return posting.IsCompletedSuccessfully ? waiter.WaitAsync() : WaitUntilPostedAsync(posting, waiter);
     }
 
     /// <summary>Serializes the argument, calls a node and reads the result, within the timeout.</summary>
@@ -103,7 +103,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
             return new ValueTask<TReply>(value);
         }
 
-        return WaitForRoomAsync(posting, waiter, value);
+        return WaitUntilPostedAsync(posting, waiter, value);
     }
 
     private ValueTask<TReply> CallSlowlyAsync<TReply>(
@@ -133,13 +133,13 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
             {
                 // The wait for the target's queue is part of the call's time.
                 MonotonicTime deadline = loop.Now + call.Timeout;
-                await loop.PaceAsync(call.Target.Address, cancellationToken).ConfigureAwait(false);
+                await loop.ThrottleAsync(call.Target.Address, cancellationToken).ConfigureAwait(false);
                 call = call with { Timeout = new TimeSpan(Math.Max(1, (deadline - loop.Now).Ticks)) };
             }
 
             ValueTask posting = PostAsync(waiter, call, cancellationToken);
             call = default; // Releases the argument while the call waits for its reply.
-            RawReply reply = await WaitForRoomAsync(posting, waiter).ConfigureAwait(false);
+            RawReply reply = await WaitUntilPostedAsync(posting, waiter).ConfigureAwait(false);
             result = reply.Result;
             return reply;
         }
@@ -163,21 +163,21 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
         return posting;
     }
 
-    private async ValueTask<RawReply> WaitForRoomAsync(ValueTask posting, ReplyWaiter waiter)
+    private async ValueTask<RawReply> WaitUntilPostedAsync(ValueTask posting, ReplyWaiter waiter)
     {
-        await WaitForRoomAsync(posting, (CallWaiter)waiter).ConfigureAwait(false);
+        await WaitUntilPostedAsync(posting, (CallWaiter)waiter).ConfigureAwait(false);
         return await waiter.WaitAsync().ConfigureAwait(false);
     }
 
-    private async ValueTask<TReply> WaitForRoomAsync<TReply>(
+    private async ValueTask<TReply> WaitUntilPostedAsync<TReply>(
         ValueTask posting, ValueWaiter<TReply> waiter, Task<TReply> value)
     {
-        await WaitForRoomAsync(posting, waiter).ConfigureAwait(false);
+        await WaitUntilPostedAsync(posting, waiter).ConfigureAwait(false);
         waiter.OnPosted();
         return await value.ConfigureAwait(false);
     }
 
-    private async ValueTask WaitForRoomAsync(ValueTask posting, CallWaiter waiter)
+    private async ValueTask WaitUntilPostedAsync(ValueTask posting, CallWaiter waiter)
     {
         try
         {
@@ -187,7 +187,7 @@ internal sealed class Caller(INodeLoop loop, PendingCalls calls, PostedArguments
         {
             if (calls.Remove(waiter))
             {
-                waiter.EndWithin();
+                waiter.NotifyCallingHandler();
             }
 
             throw;

@@ -38,9 +38,9 @@ internal sealed class PendingCalls
             Interlocked.Increment(ref _libraryCalls);
         }
 
-        ReadTime time = _ended.TimeAmong(_waiters.Waiting);
+        ReadScheduling time = _ended.ChooseScheduling(_waiters.Waiting);
         ValueTask posting = loop.PostAsync(call, time, cancellationToken);
-        _ended.FlushIfLate(time);
+        _ended.FlushIfBlocked(time);
         return posting;
     }
 

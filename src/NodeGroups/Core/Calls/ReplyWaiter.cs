@@ -17,7 +17,7 @@ internal sealed class ReplyWaiter : CallWaiter, IValueTaskSource<RawReply>
 
     public override void End()
     {
-        EndWithin();
+        NotifyCallingHandler();
         _outcome.SetResult(default);
     }
 

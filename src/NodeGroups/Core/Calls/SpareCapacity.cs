@@ -19,13 +19,13 @@ internal sealed class SpareCapacity<TService>
     /// <summary>Records the state of a service, and returns whether its responsive members may get all its
     /// load.</summary>
     /// <param name="service">The service.</param>
-    /// <param name="prompt">The number of members that would remain.</param>
+    /// <param name="responsive">The number of members that would remain.</param>
     /// <param name="slow">The number that would be avoided.</param>
     /// <param name="all">The number of all members, including members that are avoided anyway.</param>
     /// <param name="now">A monotonic time.</param>
-    public bool TryAvoidSlow(TService service, int prompt, int slow, int all, TimeSpan now)
+    public bool TryAvoidSlow(TService service, int responsive, int slow, int all, TimeSpan now)
     {
-        bool suffices = 3 * prompt >= 2 * all;
+        bool suffices = 3 * responsive >= 2 * all;
         lock (_lock)
         {
             foreach ((TService held, TimeSpan end) in _holdEnds)

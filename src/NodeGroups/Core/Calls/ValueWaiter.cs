@@ -40,7 +40,7 @@ internal sealed class ValueWaiter<TReply> : CallWaiter
 
     public override void End()
     {
-        EndWithin();
+        NotifyCallingHandler();
         Step();
     }
 

@@ -18,7 +18,7 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
 
     /// <summary>The cause that was last logged for each seed node.</summary>
     private readonly Dictionary<NodeAddress, string> _written = [];
-    private ITimer? _end;
+    private ITimer? _flushTimer;
 
     /// <summary>
     /// Records an attempt to join through a seed node. The first attempt only registers the seed node.
@@ -38,7 +38,7 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
                 }
                 else
                 {
-                    _end ??= time.CreateTimer(
+                    _flushTimer ??= time.CreateTimer(
                         static log => ((JoinLog)log!).Flush(), this, s_window, Timeout.InfiniteTimeSpan);
                 }
 
@@ -74,8 +74,8 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
         {
             _seeds.Clear();
             _written.Clear();
-            _end?.Dispose();
-            _end = null;
+            _flushTimer?.Dispose();
+            _flushTimer = null;
         }
     }
 
@@ -84,7 +84,7 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
     {
         lock (_lock)
         {
-            if (_end is not null)
+            if (_flushTimer is not null)
             {
                 Write();
             }
@@ -94,8 +94,8 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
     /// <summary>Writes one log entry with all causes that have not been logged yet.</summary>
     private void Write()
     {
-        _end?.Dispose();
-        _end = null;
+        _flushTimer?.Dispose();
+        _flushTimer = null;
         LogLevel level = _written.Count == 0 ? LogLevel.Warning : LogLevel.Information;
         List<(string Seeds, string Problem)> causes = [];
         foreach (IGrouping<string?, NodeAddress> cause in _seeds.GroupBy(FindProblem))
@@ -117,5 +117,5 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
 
     /// <summary>Returns why a seed node cannot be reached; null if it is this node.</summary>
     private string? FindProblem(NodeAddress seed) =>
-        findProblem(seed) is { } problem and not IInspectableTransport.IsThisNode ? problem : null;
+        findProblem(seed) is { } problem and not IInspectableTransport.OwnAddressProblem ? problem : null;
 }

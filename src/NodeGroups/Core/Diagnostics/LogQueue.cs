@@ -31,12 +31,12 @@ internal sealed class LogQueue
         _isUsed = true;
         if (!_waiting.Writer.TryWrite(new Item(logger, write, ExecutionContext.Capture())))
         {
-            Lose("the logger could not keep up");
+            RecordLost("the logger could not keep up");
         }
     }
 
     /// <summary>Counts an entry that is not written.</summary>
-    public void Lose(string problem)
+    public void RecordLost(string problem)
     {
         _problem = problem;
         Interlocked.Increment(ref _lost);
@@ -79,7 +79,7 @@ internal sealed class LogQueue
         }
         catch (Exception exception)
         {
-            Lose($"the logger threw {exception.GetType().Name}");
+            RecordLost($"the logger threw {exception.GetType().Name}");
             return;
         }
 

@@ -42,20 +42,20 @@ internal sealed class MemberLossLog(
     /// The members that were lost when half of the cluster was reported lost. Cleared when none of them counts as lost
     /// any more.
     /// </summary>
-    private readonly HashSet<NodeId> _half = [];
+    private readonly HashSet<NodeId> _halfLostMembers = [];
     private readonly Dictionary<NodeId, Member> _suspected = [];
     private readonly List<(Member Member, string Cause)> _lost = [];
-    private readonly List<Member> _back = [];
-    private ITimer? _end;
+    private readonly List<Member> _recovered = [];
+    private ITimer? _flushTimer;
 
     /// <summary>Records that a member has joined, which may end a reported loss of half of the cluster.</summary>
     public void Joined()
     {
         lock (_lock)
         {
-            if (_half.Count > 0)
+            if (_halfLostMembers.Count > 0)
             {
-                Wait();
+                ScheduleFlush();
             }
         }
     }
@@ -73,7 +73,7 @@ internal sealed class MemberLossLog(
         lock (_lock)
         {
             _suspected[member.Id] = member;
-            Wait();
+            ScheduleFlush();
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class MemberLossLog(
         {
             _suspected.Remove(member.Id);
             _lost.Add((member, cause));
-            Wait();
+            ScheduleFlush();
         }
     }
 
@@ -93,7 +93,7 @@ internal sealed class MemberLossLog(
     /// </summary>
     public string RefineCause(Member member, string cause) =>
         cause is DeathText.Silence or DeathText.Hearsay
-        && findProblem(member.Address) == IInspectableTransport.IsClosedPort
+        && findProblem(member.Address) == IInspectableTransport.ClosedPortProblem
             ? DeathText.ClosedPort
             : cause;
 
@@ -106,8 +106,8 @@ internal sealed class MemberLossLog(
         {
             if (!_suspected.Remove(member.Id))
             {
-                _back.Add(member);
-                Wait();
+                _recovered.Add(member);
+                ScheduleFlush();
             }
         }
     }
@@ -123,13 +123,13 @@ internal sealed class MemberLossLog(
         bool isOver;
         lock (_lock)
         {
-            (suspected, lost, back) = ([.. _suspected.Values], [.. _lost], [.. _back]);
+            (suspected, lost, back) = ([.. _suspected.Values], [.. _lost], [.. _recovered]);
             halfLost = CheckHalf(left, out isOver);
             _suspected.Clear();
             _lost.Clear();
-            _back.Clear();
-            _end?.Dispose();
-            _end = null;
+            _recovered.Clear();
+            _flushTimer?.Dispose();
+            _flushTimer = null;
         }
 
         // If another member reported a death, this node's own dial may have failed only after that.
@@ -164,23 +164,23 @@ internal sealed class MemberLossLog(
         [
             .. losses.Where(loss => time.GetElapsedTime(loss.At) <= s_halfLostSpan).Select(loss => loss.Member.Id),
         ];
-        bool isReported = _half.Overlaps(latest);
+        bool isReported = _halfLostMembers.Overlaps(latest);
         bool isHalf = _lost.Count > 0 && latest.Length >= Math.Max(2, left);
         if (isReported || isHalf)
         {
-            _half.UnionWith(latest);
+            _halfLostMembers.UnionWith(latest);
         }
 
-        isOver = _half.Count > 0 && !losses.Any(loss => _half.Contains(loss.Member.Id));
+        isOver = _halfLostMembers.Count > 0 && !losses.Any(loss => _halfLostMembers.Contains(loss.Member.Id));
         if (isOver)
         {
-            _half.Clear();
+            _halfLostMembers.Clear();
         }
 
         return isHalf && !isReported ? latest.Length : 0;
     }
 
-    private void Wait() => _end ??= time.CreateTimer(
+    private void ScheduleFlush() => _flushTimer ??= time.CreateTimer(
         static log => ((MemberLossLog)log!).Flush(), this, s_window, Timeout.InfiniteTimeSpan);
 
     /// <summary>Writes a log entry about one member or about several.</summary>

@@ -8,7 +8,7 @@ namespace NodeGroups.Runtime;
 internal sealed class NodeLogger : ILogger
 {
     /// <summary>The time after which the application's log levels are read again.</summary>
-    private static readonly TimeSpan s_levelsKept = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_levelRefreshInterval = TimeSpan.FromSeconds(1);
 
     private readonly ILogger _inner;
     private readonly string _node;
@@ -46,7 +46,7 @@ internal sealed class NodeLogger : ILogger
     /// </summary>
     public bool IsEnabled(LogLevel logLevel)
     {
-        if (_time.GetElapsedTime(Volatile.Read(ref _levelsRead)) > s_levelsKept
+        if (_time.GetElapsedTime(Volatile.Read(ref _levelsRead)) > s_levelRefreshInterval
             && Interlocked.Exchange(ref _isReading, 1) == 0)
         {
             ThreadPool.UnsafeQueueUserWorkItem(static logger => logger.ReadLevels(), this, preferLocal: false);
@@ -72,7 +72,7 @@ internal sealed class NodeLogger : ILogger
         catch (OutOfMemoryException)
         {
             // Do not throw: most entries report a failure from which the caller still has to recover.
-            _queue.Lose("the process ran out of memory");
+            _queue.RecordLost("the process ran out of memory");
         }
     }
 
@@ -90,7 +90,7 @@ internal sealed class NodeLogger : ILogger
         {
             if (_inner.IsEnabled(logLevel))
             {
-                NodeLogLine line =
+                NodeLogEntry line =
                     new(_node, formatter(state, exception), state as IReadOnlyList<KeyValuePair<string, object?>>);
                 _inner.Log(logLevel, eventId, line, exception, static (written, _) => written.ToString());
             }

@@ -16,7 +16,7 @@ internal sealed class NodeLoggerFactory(
     ILoggerFactory inner, string node, TimeProvider time, TimeProvider platformTime, Action<Func<Task>> startLoop)
     : ILoggerFactory
 {
-    private static readonly TimeSpan s_flushLimit = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_flushTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly LogQueue _queue = new(startLoop);
 
@@ -45,7 +45,7 @@ internal sealed class NodeLoggerFactory(
     public void AddProvider(ILoggerProvider provider) => inner.AddProvider(provider);
 
     /// <summary>Waits until all entries are written, unless the application's logger is slow.</summary>
-    public Task FlushAsync() => _queue.FlushAsync(s_flushLimit, platformTime);
+    public Task FlushAsync() => _queue.FlushAsync(s_flushTimeout, platformTime);
 
     /// <summary>Waits until all entries are written, even if the application's logger blocks.</summary>
     public Task FlushWithoutLimitAsync() => _queue.FlushAsync(Timeout.InfiniteTimeSpan, platformTime);

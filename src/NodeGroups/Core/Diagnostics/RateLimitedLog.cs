@@ -18,15 +18,15 @@ internal sealed class RateLimitedLog(
 {
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
     private readonly TimeSpan _window = window ?? s_second;
-    private readonly RateLimit _lines = new(timeProvider, limit, window ?? s_second);
+    private readonly RateLimit _entries = new(timeProvider, limit, window ?? s_second);
     private readonly Lock _gate = new();
     private long _suppressed;
-    private ITimer? _end;
+    private ITimer? _flushTimer;
 
     /// <summary>Returns whether an entry may be written now.</summary>
     public bool TryAcquire()
     {
-        if (_lines.TryAcquire())
+        if (_entries.TryAcquire())
         {
             ReportSuppressed();
             return true;
@@ -42,9 +42,9 @@ internal sealed class RateLimitedLog(
         lock (_gate)
         {
             Interlocked.Increment(ref _suppressed);
-            if (_end is null)
+            if (_flushTimer is null)
             {
-                _end = timeProvider.CreateTimer(
+                _flushTimer = timeProvider.CreateTimer(
                     static state => ((RateLimitedLog)state!).Flush(), this, _window * 2, Timeout.InfiniteTimeSpan);
                 (timeProvider as IHasPendingCounts)?.PendingCounts.Add(this);
             }
@@ -57,8 +57,8 @@ internal sealed class RateLimitedLog(
         lock (_gate)
         {
             (timeProvider as IHasPendingCounts)?.PendingCounts.Remove(this);
-            _end?.Dispose();
-            _end = null;
+            _flushTimer?.Dispose();
+            _flushTimer = null;
         }
 
         ReportSuppressed();

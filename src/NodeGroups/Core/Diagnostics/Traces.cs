@@ -57,7 +57,7 @@ internal static class Traces
             activity = Start(call.Method, call.IsGossip ? ActivityKind.Consumer : ActivityKind.Server, parent, tags);
         }
 
-        return activity ?? (hasParent ? PassingTrace.Start(call.Method, parent) : null);
+        return activity ?? (hasParent ? PropagatedTrace.Start(call.Method, parent) : null);
     }
 
     /// <summary>Starts the activity of a subscriber. Without a listener, the publisher's trace still passes through.</summary>
@@ -73,7 +73,7 @@ internal static class Traces
             activity = Start($"process {message.Group}", ActivityKind.Consumer, parent, tags);
         }
 
-        return activity ?? (parent == default ? null : PassingTrace.Start(topic, parent));
+        return activity ?? (parent == default ? null : PropagatedTrace.Start(topic, parent));
     }
 
     /// <summary>Starts the activity of a publication.</summary>

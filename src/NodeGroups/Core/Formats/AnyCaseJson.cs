@@ -15,7 +15,7 @@ internal static class AnyCaseJson
 
     /// <summary>Returns the metadata for reading values.</summary>
     /// <param name="type">The metadata that values are declared with.</param>
-    /// <param name="isFound">
+    /// <param name="isFromResolver">
     /// True if the options' resolver is known to have created the metadata. Otherwise, the metadata is replaced only if
     /// the options return the same instance, because the application may have customized it.
     /// </param>
@@ -23,7 +23,7 @@ internal static class AnyCaseJson
     /// The original metadata for scalars, for the library's types, for case-insensitive options, and for types with
     /// names that differ only in case.
     /// </returns>
-    public static JsonTypeInfo<T> Find<T>(JsonTypeInfo<T> type, bool isFound = false)
+    public static JsonTypeInfo<T> Find<T>(JsonTypeInfo<T> type, bool isFromResolver = false)
     {
         ArgumentNullException.ThrowIfNull(type);
         JsonSerializerOptions options = type.Options;
@@ -38,7 +38,7 @@ internal static class AnyCaseJson
         {
             // The serializer does the same when it reads the first value.
             options.MakeReadOnly();
-            return isFound || options.GetTypeInfo(typeof(T)) == type
+            return isFromResolver || options.GetTypeInfo(typeof(T)) == type
                 ? (JsonTypeInfo<T>)s_options.GetValue(options, Copy).GetTypeInfo(typeof(T))
                 : type;
         }

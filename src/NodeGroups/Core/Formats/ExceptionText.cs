@@ -21,7 +21,7 @@ internal static class ExceptionText
             return name;
         }
 
-        return string.IsNullOrEmpty(message) ? name : Cut($"{name}: {message}");
+        return string.IsNullOrEmpty(message) ? name : Truncate($"{name}: {message}");
     }
 
     /// <summary>Returns a type's name with its arguments: <c>List&lt;Int32&gt;</c>, not <c>List`1</c>.</summary>
@@ -33,7 +33,7 @@ internal static class ExceptionText
             : $"{type.Name[..mark]}<{string.Join(", ", type.GetGenericArguments().Select(NameOf))}>";
     }
 
-    private static string Cut(string text)
+    private static string Truncate(string text)
     {
         const int limit = ProtocolLimits.ErrorTextBytes;
         return text.Length <= limit ? text : text[..(char.IsHighSurrogate(text[limit - 1]) ? limit - 1 : limit)];

@@ -31,7 +31,7 @@ internal sealed class JsonFormat<T> : ValueFormat<T>
     public JsonTypeInfo<T> Type => _type.Value;
 
     /// <inheritdoc cref="AnyCaseJson.Find" path="/param[@name='isFound']"/>
-    public bool IsFound { get; init; }
+    public bool IsFromResolver { get; init; }
 
     public override byte[] Write(T value) => JsonPayload.Write(value, Type);
 
@@ -41,7 +41,7 @@ internal sealed class JsonFormat<T> : ValueFormat<T>
     /// <inheritdoc/>
     public override Exception? Read(ReadOnlyMemory<byte> payload, [MaybeNull] out T value)
     {
-        JsonTypeInfo<T> reading = _reading ??= AnyCaseJson.Find(Type, IsFound);
+        JsonTypeInfo<T> reading = _reading ??= AnyCaseJson.Find(Type, IsFromResolver);
         Exception? cause = JsonPayload.Read(payload, reading, out value);
         if (cause is InvalidOperationException && reading != Type && JsonPayload.Read(payload, Type, out value) is null)
         {

@@ -5,7 +5,7 @@ namespace NodeGroups;
 /// <summary>Reads text files in UTF-8, UTF-16 or UTF-32, and detects the encoding.</summary>
 internal static class TextFile
 {
-    private const char Mark = '\ufeff';
+    private const char ByteOrderMark = '\ufeff';
 
     /// <summary>Reads a whole file, without a byte order mark.</summary>
     /// <exception cref="InvalidDataException">The file is not valid text. The message names the line.</exception>
@@ -21,7 +21,7 @@ internal static class TextFile
         try
         {
             return Encoding.GetEncoding(codePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback)
-                .GetString(bytes).TrimStart(Mark);
+                .GetString(bytes).TrimStart(ByteOrderMark);
         }
         catch (DecoderFallbackException exception)
         {
@@ -53,7 +53,7 @@ internal static class TextFile
 
     private static (int Line, int Column) Locate(byte[] bytes, int offset, Encoding encoding)
     {
-        string before = encoding.GetString(bytes, 0, offset).TrimStart(Mark).ReplaceLineEndings("\n");
+        string before = encoding.GetString(bytes, 0, offset).TrimStart(ByteOrderMark).ReplaceLineEndings("\n");
         return (before.Count(static c => c == '\n') + 1, before.Length - before.LastIndexOf('\n'));
     }
 

@@ -119,7 +119,7 @@ internal sealed class GroupCall(Caller caller, GroupState group)
         Member[] next = [.. group.View.Members];
         while (next.Length > 0)
         {
-            caller.Balancer.Draw(next, group.Name, method);
+            caller.Balancer.Order(next, group.Name, method);
             foreach (Member member in next)
             {
                 yield return member;

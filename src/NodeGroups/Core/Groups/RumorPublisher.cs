@@ -32,12 +32,12 @@ internal sealed class RumorPublisher(NodeContext context)
             return PublishOnceAsync(group, kind, topic, payload, trace, cancellationToken);
         }
 
-        return ThreadTurn.IsDue(ref _publications) ? TakeTurnAsync(id) : new ValueTask<RumorId>(id);
+        return ThreadYield.IsDue(ref _publications) ? YieldAsync(id) : new ValueTask<RumorId>(id);
     }
 
-    private static async ValueTask<RumorId> TakeTurnAsync(RumorId id)
+    private static async ValueTask<RumorId> YieldAsync(RumorId id)
     {
-        await default(ThreadTurn);
+        await default(ThreadYield);
         return id;
     }
 
@@ -93,9 +93,9 @@ internal sealed class RumorPublisher(NodeContext context)
         }
 
         RumorId id = await published.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-        if (ThreadTurn.IsDue(ref _publications))
+        if (ThreadYield.IsDue(ref _publications))
         {
-            await default(ThreadTurn);
+            await default(ThreadYield);
         }
 
         return id.Sequence != 0 ? id

@@ -37,7 +37,7 @@ internal static class ForeignAddresses
     {
         // A zone (::1%1) or a final dot (localhost.) does not change the destination.
         host = host.Split('%')[0].TrimEnd('.');
-        if (HostResolver.Read(host) is not { } ip)
+        if (HostResolver.ParseAddress(host) is not { } ip)
         {
             return host == "localhost" || host.EndsWith(".localhost", StringComparison.Ordinal) ? Loopback : null;
         }

@@ -22,10 +22,10 @@ internal abstract class Handler(string method, bool isBuiltIn, bool isGossiped =
     public bool SkipsHistory { get; init; }
 
     /// <summary>The queue of ordinary invocations, which no handler has made.</summary>
-    public HandlerLine Line { get; } = new(isNested: false);
+    public HandlerQueue Queue { get; } = new(isNested: false);
 
     /// <summary>The queue of nested invocations, which handlers have made.</summary>
-    public HandlerLine NestedLine { get; } = new(isNested: true);
+    public HandlerQueue NestedQueue { get; } = new(isNested: true);
 
     /// <summary>Runs the handler.</summary>
     /// <param name="payload">The argument.</param>

@@ -20,7 +20,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
 
     public int PayloadBytes => _payload.Length;
 
-    public HandlerLine Line => IsNested ? _handler.NestedLine : _handler.Line;
+    public HandlerQueue Queue => IsNested ? _handler.NestedQueue : _handler.Queue;
 
     /// <summary>Whether a handler made the call.</summary>
     public bool IsNested { get; private set; }
@@ -49,9 +49,9 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
     /// <summary>Whether the invocation arrived during shutdown.</summary>
     public bool IsLate { get; set; }
 
-    /// <summary>Whether the invocation has a slot. <see cref="HandlerPlaces"/> manages this and the next three
+    /// <summary>Whether the invocation has a slot. <see cref="HandlerSlots"/> manages this and the next three
     /// properties.</summary>
-    public bool HasPlace { get; set; }
+    public bool HasSlot { get; set; }
 
     /// <summary>The number of the handler's outgoing calls in flight.</summary>
     public int OpenCalls { get; set; }
@@ -60,7 +60,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
     public long Arrival { get; set; }
 
     /// <summary>Its last position in a queue.</summary>
-    public LinkedListNode<Invocation>? Waiting { get; set; }
+    public LinkedListNode<Invocation>? QueueNode { get; set; }
 
     /// <summary>Prepares a run.</summary>
     /// <param name="handler">The handler.</param>
@@ -104,7 +104,7 @@ internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler
         _payload = default;
         Reply = default;
         Scope = null!;
-        dispatcher.Keep(this);
+        dispatcher.ReturnToPool(this);
     }
 
     /// <summary>Starts the handler and returns when it first waits.</summary>

@@ -51,7 +51,7 @@ internal sealed class InvocationLog(INodeLoop loop, ILogger logger, TimeProvider
     }
 
     /// <summary>Logs a call that was cancelled while it waited for a slot.</summary>
-    public void HadNoPlace(in CallContext context, int running, int waiting)
+    public void HadNoSlot(in CallContext context, int running, int waiting)
     {
         if (_drops.TryAcquire())
         {

@@ -12,8 +12,8 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
     private const int BuiltInLimit = 256;
 
     private readonly Lock _lock = new();
-    private readonly HandlerPlaces _places = new(options.HandlerConcurrencyLimit, options.HandlerQueueLimit, budget);
-    private readonly HandlerPlaces _builtInPlaces = new(BuiltInLimit, options.HandlerQueueLimit);
+    private readonly HandlerSlots _slots = new(options.HandlerConcurrencyLimit, options.HandlerQueueLimit, budget);
+    private readonly HandlerSlots _builtInSlots = new(BuiltInLimit, options.HandlerQueueLimit);
     private readonly Dictionary<(NodeId Caller, ulong CallId), Invocation> _invocations = [];
     private readonly RunningInvocations _running = new();
     private readonly RunningInvocations _runningBuiltIn = new();
@@ -31,7 +31,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         {
             lock (_lock)
             {
-                return _places.Waiting + _builtInPlaces.Waiting;
+                return _slots.Waiting + _builtInSlots.Waiting;
             }
         }
     }
@@ -63,7 +63,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
                 return CallResult.Stopping;
             }
 
-            if (!PlacesFor(invocation).TryAdd(invocation, out runs))
+            if (!SlotsFor(invocation).TryAdd(invocation, out runs))
             {
                 return CallResult.Busy;
             }
@@ -88,7 +88,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
     {
         lock (_lock)
         {
-            return PlacesFor(invocation).IsOverBudget(invocation.Line);
+            return SlotsFor(invocation).IsOverBudget(invocation.Queue);
         }
     }
 
@@ -101,7 +101,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         lock (_lock)
         {
             runs = _invocations.TryGetValue(key, out Invocation? invocation)
-                && !PlacesFor(invocation).Remove(invocation);
+                && !SlotsFor(invocation).Remove(invocation);
             if (!runs)
             {
                 _invocations.Remove(key);
@@ -122,7 +122,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
                 return null;
             }
 
-            PlacesFor(invocation).OnCallStarted(invocation);
+            SlotsFor(invocation).OnCallStarted(invocation);
             return TakeNext(invocation);
         }
     }
@@ -133,7 +133,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         {
             if (IsRunning(invocation, run))
             {
-                PlacesFor(invocation).OnCallEnded(invocation);
+                SlotsFor(invocation).OnCallEnded(invocation);
             }
         }
     }
@@ -145,7 +145,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         lock (_lock)
         {
             _invocations.Remove(invocation.Key);
-            PlacesFor(invocation).End(invocation);
+            SlotsFor(invocation).End(invocation);
             return TakeNext(invocation);
         }
     }
@@ -156,7 +156,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
     {
         lock (_lock)
         {
-            Invocation? next = PlacesFor(other).TakeNext();
+            Invocation? next = SlotsFor(other).TakeNext();
             if (next is not null)
             {
                 RunningLike(next.IsBuiltIn).Add();
@@ -167,7 +167,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
     }
 
     /// <summary>Records that the reply of an ended invocation has been posted.</summary>
-    public void OnAnswered(bool isBuiltIn)
+    public void OnReplied(bool isBuiltIn)
     {
         lock (_lock)
         {
@@ -192,8 +192,8 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
         {
             _ = _running.StopAsync();
             _isClosed = true;
-            _places.Clear();
-            _builtInPlaces.Clear();
+            _slots.Clear();
+            _builtInSlots.Clear();
         }
     }
 
@@ -209,7 +209,7 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
     /// <summary>Returns whether a run is still in progress. After its end, the invocation may have been
     /// reused.</summary>
     private static bool IsRunning(Invocation invocation, HandlerScope run) =>
-        invocation.HasPlace && invocation.Scope == run;
+        invocation.HasSlot && invocation.Scope == run;
 
     /// <summary>Returns whether code that still runs during shutdown may have caused an invocation. The node's own late
     /// calls do not count as such code, or a chain of them could block the shutdown.</summary>
@@ -226,5 +226,5 @@ internal sealed class InvocationTable(NodeId self, NodeOptions options, long? bu
 
     private RunningInvocations RunningLike(bool isBuiltIn) => isBuiltIn ? _runningBuiltIn : _running;
 
-    private HandlerPlaces PlacesFor(Invocation invocation) => invocation.IsBuiltIn ? _builtInPlaces : _places;
+    private HandlerSlots SlotsFor(Invocation invocation) => invocation.IsBuiltIn ? _builtInSlots : _slots;
 }

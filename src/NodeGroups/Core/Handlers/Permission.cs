@@ -11,12 +11,12 @@ internal sealed class Permission(
     NodeId own, Func<CallContext, bool>? authorize, string option = "NodeOptions.Authorize")
 {
     /// <summary>Gets a function that returns whether a caller needs no permission; null for none.</summary>
-    public Func<NodeId, bool>? IsFree { get; init; }
+    public Func<NodeId, bool>? IsExempt { get; init; }
 
     /// <exception cref="CallRefusedException">The callback denied the request, or threw an exception.</exception>
     public void Demand(in CallContext call)
     {
-        if (authorize is null || call.Caller == own || IsFree?.Invoke(call.Caller) == true)
+        if (authorize is null || call.Caller == own || IsExempt?.Invoke(call.Caller) == true)
         {
             return;
         }

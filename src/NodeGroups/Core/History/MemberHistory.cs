@@ -13,14 +13,14 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
 
     /// <summary>How long a member that was declared dead is assumed to be possibly running, but stalled or partitioned.
     /// Without a limit, a crashed host would count forever.</summary>
-    private static readonly TimeSpan s_recentLoss = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan s_recentLossRetention = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private readonly Queue<Change> _changes = new();
     private long _changeCount;
     private bool _hasJoined;
     private readonly Dictionary<NodeId, long> _since = [];
-    private readonly MemberPlaces _places = new(time, detectionTime);
+    private readonly MemberVacancies _vacancies = new(time, detectionTime);
 
     /// <summary>Gets the latest changes, the newest first.</summary>
     public IReadOnlyList<MemberChange> Changes
@@ -51,17 +51,17 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
         {
             lock (_lock)
             {
-                return _places.Losses;
+                return _vacancies.Losses;
             }
         }
     }
 
     /// <summary>Gets the failed members that may still be running.</summary>
     public IEnumerable<Member> RecentLosses =>
-        Losses.Where(loss => time.GetElapsedTime(loss.At) < s_recentLoss).Select(static loss => loss.Member);
+        Losses.Where(loss => time.GetElapsedTime(loss.At) < s_recentLossRetention).Select(static loss => loss.Member);
 
     /// <summary>Returns since when a present member has had its status; null if it is unknown.</summary>
-    public TimeSpan? SinceOf(NodeId member)
+    public TimeSpan? TimeInStatusOf(NodeId member)
     {
         lock (_lock)
         {
@@ -101,7 +101,7 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
                     break;
                 case ProtocolNoticeKind.MemberJoined:
                     _since[member.Id] = time.GetTimestamp();
-                    _places.OnJoined(member);
+                    _vacancies.OnJoined(member);
 
                     // Until this node has joined, it only finds members that were there before.
                     if (_hasJoined)
@@ -112,21 +112,21 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
                     break;
                 case ProtocolNoticeKind.MemberSuspected:
                     _since[member.Id] = time.GetTimestamp();
-                    _places.OnSilent(member, since);
+                    _vacancies.OnSilent(member, since);
                     AddChange(MemberChangeKind.Suspected, member);
                     break;
                 case ProtocolNoticeKind.MemberRefuted:
                     _since[member.Id] = time.GetTimestamp();
-                    _places.OnReturned(member);
+                    _vacancies.OnReturned(member);
                     AddChange(MemberChangeKind.Returned, member);
                     break;
                 case ProtocolNoticeKind.MemberDied:
                     _since.Remove(member.Id);
-                    _places.OnFailed(member, since, notice.Detail);
+                    _vacancies.OnFailed(member, since, notice.Detail);
                     AddChange(MemberChangeKind.Failed, member, notice.Detail);
                     break;
                 case ProtocolNoticeKind.MemberLeft when _since.Remove(member.Id):
-                    _places.OnLeft(member);
+                    _vacancies.OnLeft(member);
                     AddChange(MemberChangeKind.Left, member);
                     break;
             }

@@ -28,7 +28,7 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
     /// <summary>Gets the share of unread messages. It is large, because nobody can fetch what it drops.</summary>
     public long? Subscriptions => Divide(heap, 4);
 
-    public long? WaitingCalls => options.HandlerQueueLimit == NodeOptions.UsualHandlerQueueLimit ? Divide(heap, 8) : null;
+    public long? HandlerQueue => options.HandlerQueueLimit == NodeOptions.UsualHandlerQueueLimit ? Divide(heap, 8) : null;
 
     /// <summary>Gets the share of gossip payloads that wait for full send queues. Repair replaces dropped
     /// payloads.</summary>
@@ -40,12 +40,12 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
     /// <remarks>The garbage collector needs a third of the heap free to replace large arrays quickly, and the queues of
     /// frozen peers are full, too. That limits the share to three eighths.</remarks>
     public long? WaitingCallFrames => HasDefaultSendQueues && Divide(heap, 8) is { } eighth
-        ? Math.Clamp((4 * eighth) - CacheBytes, LeastWaitingCallFrames, 3 * eighth)
+        ? Math.Clamp((4 * eighth) - CacheBytes, MinWaitingCallFrames, 3 * eighth)
         : null;
 
     /// <summary>Gets the minimum of <see cref="WaitingCallFrames"/>, which applies even if the heap is nearly
     /// full.</summary>
-    public long LeastWaitingCallFrames => heap / 8;
+    public long MinWaitingCallFrames => heap / 8;
 
     /// <summary>Gets the byte limit for a long backlog of calls to one peer.</summary>
     public long BacklogOfPeer => Math.Min(256 << 20, heap / 8 * 3);

@@ -33,7 +33,7 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
     /// <summary>Logs an invalid frame, and closes its connection if the transport supports that.</summary>
     public void Refuse(Peer from, DecodeError error, Exception? exception)
     {
-        (TransportFailureReason reason, string problem, string cure) = error switch
+        (TransportFailureReason reason, string problem, string remedy) = error switch
         {
             DecodeError.BadChecksum => (
                 TransportFailureReason.BadChecksum, "the checksum does not match", "look for a network fault"),
@@ -48,7 +48,7 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
 
             // Without the library's inbox, the frame has passed through the application's code.
             string first = closing?.Inbox is null ? CheckOwnTransport : string.Empty;
-            TransportLog.BadFrame(logger, from, $"{problem}; {first}{cure}.", outcome, exception);
+            TransportLog.BadFrame(logger, from, $"{problem}; {first}{remedy}.", outcome, exception);
         }
 
         // Last, so that the log and the count are complete when the peer sees the end of the connection.

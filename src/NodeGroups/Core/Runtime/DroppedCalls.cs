@@ -18,7 +18,7 @@ internal sealed class DroppedCalls(INodeLoop loop, ILogger logger, TimeProvider 
             CallLog.NoMemoryToSend(logger, frame.IsReply ? "reply" : "request", frame.To.Address);
         }
 
-        loop.Post(new Failure(frame, sender), ReadTime.Now);
+        loop.Post(new Failure(frame, sender), ReadScheduling.Now);
     }
 
     private sealed class Failure(CallFrame frame, FrameSender sender) : ILoopInput

@@ -10,7 +10,7 @@ namespace NodeGroups.Runtime;
 internal sealed class GossipFlush(INodeLoop loop, LoopGuard guard) : ILoopInput, IThreadPoolWorkItem
 {
     /// <summary>A publication within this time after the last flush belongs to a burst.</summary>
-    private static readonly TimeSpan s_burstPause = TimeSpan.FromMicroseconds(200);
+    private static readonly TimeSpan s_burstInterval = TimeSpan.FromMicroseconds(200);
 
     private MonotonicTime _burstEnd;
     private bool _isScheduled;
@@ -40,21 +40,21 @@ internal sealed class GossipFlush(INodeLoop loop, LoopGuard guard) : ILoopInput,
         }
 
         machine.Flush(effects);
-        _burstEnd = isPublication ? loop.Now + s_burstPause : _burstEnd;
+        _burstEnd = isPublication ? loop.Now + s_burstInterval : _burstEnd;
     }
 
     public void Enter(NodeMachine machine, MonotonicTime now, IEffects effects)
     {
         _isScheduled = false;
         machine.Flush(effects);
-        _burstEnd = loop.Now + s_burstPause;
+        _burstEnd = loop.Now + s_burstInterval;
     }
 
     void IThreadPoolWorkItem.Execute()
     {
         try
         {
-            loop.Post(this, ReadTime.Now);
+            loop.Post(this, ReadScheduling.Now);
         }
         catch (Exception exception)
         {

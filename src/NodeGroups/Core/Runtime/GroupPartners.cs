@@ -12,15 +12,15 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
     /// members might compare only among themselves.</summary>
     private const int EnoughNeighbours = 5;
 
-    private static readonly TimeSpan s_shortestQuery = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan s_queryPerMember = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan s_minQueryTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_perMemberQueryTimeout = TimeSpan.FromMilliseconds(20);
 
     private volatile Neighbourhood? _neighbourhood;
 
     /// <summary>Gets the timeout after which the next partner is queried. It grows with the group, because many members
     /// may have the same partner, and each further query would add to the load.</summary>
     public CallOptions QueryOptions =>
-        new() { Timeout = TimeSpan.Max(s_shortestQuery, s_queryPerMember * group.View.Members.Count) };
+        new() { Timeout = TimeSpan.Max(s_minQueryTimeout, s_perMemberQueryTimeout * group.View.Members.Count) };
 
     /// <summary>Returns the other members in random order, slow and suspected ones last.</summary>
     /// <param name="prefersConnected">Whether connected members come first, because they reply sooner. In a large group
@@ -43,10 +43,10 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
     }
 
     /// <summary>Returns a random partner for a periodic comparison; null if no member is suitable.</summary>
-    /// <param name="suits">Returns whether a member can compare.</param>
+    /// <param name="isSuitable">Returns whether a member can compare.</param>
     /// <param name="hasLastFailed">Whether the last comparison failed. Any member may then be chosen, because a
     /// partition may separate this node from its neighbours.</param>
-    public Member? ChooseForRepair(Func<Member, bool> suits, bool hasLastFailed)
+    public Member? ChooseForRepair(Func<Member, bool> isSuitable, bool hasLastFailed)
     {
         GroupView view = group.View;
         Member[] partners = [.. FindNeighbours(view).Where(IsCandidate)];
@@ -55,15 +55,15 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
             partners = [.. view.Members.Where(IsCandidate)];
         }
 
-        if (Array.FindAll(partners, member => !context.IsSlow(member.Id)) is { Length: > 0 } prompt && !hasLastFailed)
+        if (Array.FindAll(partners, member => !context.IsSlow(member.Id)) is { Length: > 0 } responsive && !hasLastFailed)
         {
-            partners = prompt;
+            partners = responsive;
         }
 
         return partners.Length == 0 ? null : partners[(int)(context.Runtime.Random.NextDouble() * partners.Length)];
 
         bool IsCandidate(Member member) =>
-            member.Id != context.Id && member.Status != MemberStatus.Suspect && suits(member);
+            member.Id != context.Id && member.Status != MemberStatus.Suspect && isSuitable(member);
     }
 
     /// <summary>Returns the seed node that has admitted this node; null unless it is an alive member.</summary>

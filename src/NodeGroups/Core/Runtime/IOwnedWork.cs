@@ -10,7 +10,7 @@ internal interface IOwnedWork
     bool KeepsFailing { get; }
 
     /// <summary>Returns the number of keys whose job is running.</summary>
-    int CountWorking();
+    int CountRunningKeys();
 
     /// <summary>Cancels the jobs, and waits a limited time for them to end. Never throws.</summary>
     Task StopAsync();

@@ -6,14 +6,14 @@ namespace NodeGroups.Runtime;
 internal sealed class LoopTimer : IDisposable
 {
     /// <summary>The timer is postponed only if it would otherwise fire at least this much too early.</summary>
-    private static readonly TimeSpan s_early = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_minPostponeDuration = TimeSpan.FromMilliseconds(100);
 
     private readonly ITimer _timer;
     private readonly Func<MonotonicTime> _now;
     private readonly Action _requestBatch;
     private MonotonicTime _armed = MonotonicTime.Never;
     private MonotonicTime _due = MonotonicTime.Never;
-    private bool _isDelayed;
+    private bool _isPostponed;
     private int _isRequested;
 
     public LoopTimer(TimeProvider time, Func<MonotonicTime> now, Action requestBatch)
@@ -32,7 +32,7 @@ internal sealed class LoopTimer : IDisposable
     {
         Volatile.Write(ref _isRequested, 0);
         _armed = MonotonicTime.Never;
-        _isDelayed = false;
+        _isPostponed = false;
     }
 
     /// <summary>Sets the timer. Only the node's loop may call it.</summary>
@@ -47,12 +47,12 @@ internal sealed class LoopTimer : IDisposable
         }
 
         bool isLater = !_armed.IsNever && next >= _armed;
-        if (next.IsNever || (isLater && (_isDelayed || next - _armed < s_early)))
+        if (next.IsNever || (isLater && (_isPostponed || next - _armed < s_minPostponeDuration)))
         {
             return;
         }
 
-        _isDelayed |= isLater;
+        _isPostponed |= isLater;
         _armed = next;
         MonotonicTime now = _now();
         _due = MonotonicTime.Max(next, now);

@@ -37,7 +37,7 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     public required HandlerDispatcher Dispatcher { get; init; }
 
-    public required CallArrivals Arrivals { get; init; }
+    public required RecentCallers Arrivals { get; init; }
 
     public required MemberHistory History { get; init; }
 
@@ -46,7 +46,7 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     public Caller Caller { get; } = new(
         runtime,
         calls,
-        runtime.Heap.PostedArguments is { } bytes ? new PostedArguments(bytes, runtime.CatchUp) : null);
+        runtime.Heap.PostedArguments is { } bytes ? new ArgumentBackpressure(bytes, runtime.CatchUp) : null);
 
     public OwnedWorkTable OwnedWork { get; } = new();
 
@@ -66,7 +66,7 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
     /// certificates, only the application can decide.</remarks>
     public Permission MembersAndTools => field ??= new Permission(Id, AuthorizeTools)
     {
-        IsFree = caller => Groups.Running.View.Contains(caller),
+        IsExempt = caller => Groups.Running.View.Contains(caller),
     };
 
     /// <summary>Gets the callback that authorizes tools; null if all are allowed.</summary>
@@ -82,7 +82,7 @@ internal sealed class NodeContext(NodeRuntime runtime, NodeOptions options, Pend
 
     /// <summary>Returns whether a call has failed because no process listens at its address.</summary>
     public bool HasFoundPortClosed(NodeAddress address, CallResult result) => result == CallResult.Unreachable
-        && (Transport as IInspectableTransport)?.ProblemAt(address) == IInspectableTransport.IsClosedPort;
+        && (Transport as IInspectableTransport)?.ProblemAt(address) == IInspectableTransport.ClosedPortProblem;
 
     /// <summary>Records that shutdown has started. The application's running code can still use the node.</summary>
     public void Stop()

@@ -25,7 +25,7 @@ internal sealed class NoticeLog
         _joins = new JoinLog(logger, timeProvider, dials.Find);
         foreach (ProtocolNoticeKind kind in Enum.GetValues<ProtocolNoticeKind>())
         {
-            _limits.Add(kind, new RateLimitedLog(timeProvider, left => WriteLeftOut(kind, left)));
+            _limits.Add(kind, new RateLimitedLog(timeProvider, left => WriteSuppressed(kind, left)));
         }
     }
 
@@ -114,7 +114,7 @@ internal sealed class NoticeLog
 
     /// <summary>Logs the number of suppressed entries. This is a warning only if they were warnings or errors, because
     /// many joins at once require no action.</summary>
-    private void WriteLeftOut(ProtocolNoticeKind kind, long count)
+    private void WriteSuppressed(ProtocolNoticeKind kind, long count)
     {
         string name = kind.ToString();
         if (LevelOf(kind) >= LogLevel.Warning)

@@ -29,7 +29,7 @@ internal sealed class OwnedWorkTable
     }
 
     /// <summary>Returns the number of keys whose job is running, in all groups.</summary>
-    public long CountWorking() => Volatile.Read(ref _running).Sum(static work => work.CountWorking());
+    public long CountRunningKeys() => Volatile.Read(ref _running).Sum(static work => work.CountRunningKeys());
 
     /// <summary>Returns the groups whose job keeps failing, ordered by name.</summary>
     public GroupName[] FindFailing() =>

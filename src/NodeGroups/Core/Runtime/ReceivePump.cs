@@ -15,8 +15,8 @@ internal sealed class ReceivePump(
     private readonly NodeId _self = runtime.Machine.Settings.Id;
     private readonly MessageDecoder _decoder = new();
     private readonly BadFrames _badFrames = new(transport, logger, timeProvider);
-    private readonly List<Input> _held = [];
-    private bool _hasRun;
+    private readonly List<Input> _pending = [];
+    private bool _batchHasRumorRun;
     private long _unreadable;
     private long _misdirected;
 
@@ -39,7 +39,7 @@ internal sealed class ReceivePump(
     private async Task ReadAsync(CancellationToken cancellationToken)
     {
         // After a failure, some of these may have been posted already.
-        _held.Clear();
+        _pending.Clear();
         if (transport is IInspectableTransport { Inbox: { } inbox })
         {
             await foreach (InboundBatch batch in inbox.ReadBatchesAsync(cancellationToken).ConfigureAwait(false))
@@ -59,7 +59,7 @@ internal sealed class ReceivePump(
             bool hasNext;
             try
             {
-                if (_held.Count >= BatchLimit || !next.IsCompletedSuccessfully)
+                if (_pending.Count >= BatchLimit || !next.IsCompletedSuccessfully)
                 {
                     await PostAsync(cancellationToken).ConfigureAwait(false);
                 }
@@ -85,7 +85,7 @@ internal sealed class ReceivePump(
             }
 
             dials.Record(received.From.Address, received.Signal);
-            Hold(received, isPooled: false);
+            TryAddPending(received, isPooled: false);
         }
     }
 
@@ -93,35 +93,35 @@ internal sealed class ReceivePump(
     {
         if (batch.Signal != PeerSignal.None)
         {
-            _held.Add(Input.Of(new ReportPeerSignal(batch.From, batch.Signal, batch.Problem)));
+            _pending.Add(Input.Of(new ReportPeerSignal(batch.From, batch.Signal, batch.Problem)));
         }
 
-        _hasRun = false;
+        _batchHasRumorRun = false;
         ReadOnlyMemory<byte> rest = batch.Frames;
-        while (!rest.IsEmpty && Hold(new ReceivedFrame(batch.From, InboundBatch.Cut(ref rest)), batch.IsPooled))
+        while (!rest.IsEmpty && TryAddPending(new ReceivedFrame(batch.From, InboundBatch.TakeFirst(ref rest)), batch.IsPooled))
         {
             // A bad frame closes its connection, so the rest of the batch is dropped.
         }
 
-        if (_hasRun)
+        if (_batchHasRumorRun)
         {
-            _held.Add(Input.Of(new BatchEnd(batch)));
+            _pending.Add(Input.Of(new BatchEnd(batch)));
             return PostAsync(cancellationToken);
         }
 
         batch.Return();
-        return more && _held.Count < BatchLimit ? ValueTask.CompletedTask : PostAsync(cancellationToken);
+        return more && _pending.Count < BatchLimit ? ValueTask.CompletedTask : PostAsync(cancellationToken);
     }
 
     /// <summary>Decodes a frame, and adds its message to the inputs that are posted together.</summary>
     /// <param name="received">The frame.</param>
     /// <param name="isPooled">Whether its memory will be used again.</param>
     /// <returns>False if the frame is invalid and was refused.</returns>
-    private bool Hold(in ReceivedFrame received, bool isPooled)
+    private bool TryAddPending(in ReceivedFrame received, bool isPooled)
     {
         if (received.Signal != PeerSignal.None)
         {
-            _held.Add(Input.Of(new ReportPeerSignal(received.From, received.Signal)));
+            _pending.Add(Input.Of(new ReportPeerSignal(received.From, received.Signal)));
             return true;
         }
 
@@ -142,8 +142,8 @@ internal sealed class ReceivePump(
         }
         else
         {
-            _hasRun |= message is RumorRun;
-            _held.Add(Input.Of(received.From, message));
+            _batchHasRumorRun |= message is RumorRun;
+            _pending.Add(Input.Of(received.From, message));
         }
 
         return true;
@@ -171,8 +171,8 @@ internal sealed class ReceivePump(
 
     private async ValueTask PostAsync(CancellationToken cancellationToken)
     {
-        await runtime.PostAsync(_held, cancellationToken).ConfigureAwait(false);
-        _held.Clear();
+        await runtime.PostAsync(_pending, cancellationToken).ConfigureAwait(false);
+        _pending.Clear();
         runtime.Flush();
     }
 

@@ -11,7 +11,7 @@ internal sealed class RuntimeEffects(
     GroupStates groups,
     SubscriptionTable subscriptions,
     HandlerDispatcher dispatcher,
-    CallArrivals arrivals,
+    RecentCallers arrivals,
     PendingCalls calls,
     NoticeLog notices) : IEffects
 {

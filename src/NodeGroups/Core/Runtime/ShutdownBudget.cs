@@ -28,12 +28,12 @@ internal sealed class ShutdownBudget(
 
     /// <summary>Returns how long a step may take from now on; null if the shutdown has no overall timeout and the step
     /// applies its own.</summary>
-    public TimeSpan? Left(ShutdownStep step)
+    public TimeSpan? TimeLeftFor(ShutdownStep step)
     {
-        TimeSpan? usual = Usual(step);
+        TimeSpan? defaultTimeout = DefaultTimeoutOf(step);
         if (_grace is not { } whole)
         {
-            return usual;
+            return defaultTimeout;
         }
 
         if (step is ShutdownStep.OwnedWork or ShutdownStep.Cache)
@@ -44,8 +44,8 @@ internal sealed class ShutdownBudget(
         TimeSpan left = (whole * ShareUntilEndOf(step)) - time.GetElapsedTime(_started);
         left = left > TimeSpan.Zero ? left : TimeSpan.Zero;
         bool takesWholeShare =
-            step is ShutdownStep.Values or ShutdownStep.Receipts or ShutdownStep.Handlers or ShutdownStep.Children;
-        return takesWholeShare || left < usual ? left : usual;
+            step is ShutdownStep.Values or ShutdownStep.Acks or ShutdownStep.Handlers or ShutdownStep.Children;
+        return takesWholeShare || left < defaultTimeout ? left : defaultTimeout;
     }
 
     /// <summary>Divides the remaining time among the later steps. Call it after a step that has no fixed
@@ -60,10 +60,10 @@ internal sealed class ShutdownBudget(
     /// <summary>Returns the budget for the last hand-over, whose times count from now.</summary>
     public ShutdownBudget FromNow() => new(GraceLeft, _hasChildren, time, hostTimeout);
 
-    private TimeSpan? Usual(ShutdownStep step) => step switch
+    private TimeSpan? DefaultTimeoutOf(ShutdownStep step) => step switch
     {
         ShutdownStep.Values => TimeSpan.FromSeconds(1.5),
-        ShutdownStep.Receipts => WithUnused(0, endsAt: 4),
+        ShutdownStep.Acks => WithUnused(0, endsAt: 4),
         ShutdownStep.Handlers => TimeSpan.FromSeconds(2),
         ShutdownStep.Services => TimeSpan.FromSeconds(1),
         ShutdownStep.OwnedWork or ShutdownStep.Cache or ShutdownStep.Children => null,
@@ -80,7 +80,7 @@ internal sealed class ShutdownBudget(
     /// <summary>Returns the fraction of the overall timeout by which a step must have ended.</summary>
     private double ShareUntilEndOf(ShutdownStep step) => step switch
     {
-        ShutdownStep.Values or ShutdownStep.Receipts => _hasChildren ? 0.1 : 0.3,
+        ShutdownStep.Values or ShutdownStep.Acks => _hasChildren ? 0.1 : 0.3,
         ShutdownStep.Handlers => _hasChildren ? 0.2 : 0.7,
         ShutdownStep.Services => _hasChildren ? 0.25 : 0.75,
         ShutdownStep.Children => _hasChildren ? 0.5 : 0.75,

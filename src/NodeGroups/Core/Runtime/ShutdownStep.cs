@@ -14,7 +14,7 @@ internal enum ShutdownStep
 
     /// <summary>Other members acknowledge the last messages that this node has published, or sent in
     /// channels.</summary>
-    Receipts,
+    Acks,
 
     /// <summary>Handlers finish. Calls are still accepted from nodes that do not know yet that this one
     /// leaves.</summary>

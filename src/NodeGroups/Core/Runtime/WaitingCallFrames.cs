@@ -16,17 +16,17 @@ internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
     /// <param name="to">The frame's receiver.</param>
     /// <param name="bytes">Its size.</param>
     /// <param name="send">Starts the send.</param>
-    /// <param name="pushedOut">Cancels the send. This method disposes it.</param>
-    public async ValueTask SendAsync(NodeAddress to, int bytes, Func<ValueTask> send, CancellationTokenSource pushedOut)
+    /// <param name="eviction">Cancels the send. This method disposes it.</param>
+    public async ValueTask SendAsync(NodeAddress to, int bytes, Func<ValueTask> send, CancellationTokenSource eviction)
     {
-        LinkedListNode<Frame> frame = new(new Frame(to, bytes, Interlocked.Increment(ref _arrivals), pushedOut));
+        LinkedListNode<Frame> frame = new(new Frame(to, bytes, Interlocked.Increment(ref _arrivals), eviction));
         try
         {
             ValueTask sending = send();
             if (!sending.IsCompleted)
             {
                 Add(frame);
-                PushOutSurplus();
+                EvictSurplus();
             }
 
             await sending.ConfigureAwait(false);
@@ -35,7 +35,7 @@ internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
         {
             if (TryRelease(frame))
             {
-                pushedOut.Dispose();
+                eviction.Dispose();
             }
         }
     }
@@ -55,17 +55,17 @@ internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
         }
     }
 
-    private void PushOutSurplus()
+    private void EvictSurplus()
     {
-        long least = heap.LeastWaitingCallFrames;
-        if (Volatile.Read(ref _bytes) <= least)
+        long minimum = heap.MinWaitingCallFrames;
+        if (Volatile.Read(ref _bytes) <= minimum)
         {
             return;
         }
 
         // Not under the lock, because an application's transport may take its own lock when a send is cancelled.
-        long limit = heap.IsNearlyFull(platform.LiveHeapBytes) ? least : heap.WaitingCallFrames!.Value;
-        while (TakeSurplus(limit, least) is { } oldest)
+        long limit = heap.IsNearlyFull(platform.LiveHeapBytes) ? minimum : heap.WaitingCallFrames!.Value;
+        while (TakeSurplus(limit, minimum) is { } oldest)
         {
             using (oldest)
             {
@@ -74,19 +74,19 @@ internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
         }
     }
 
-    private CancellationTokenSource? TakeSurplus(long limit, long least)
+    private CancellationTokenSource? TakeSurplus(long limit, long minimum)
     {
         lock (_lock)
         {
             LinkedListNode<Frame>? oldest = _bytes <= limit ? null : _backlogs.Values
-                .Where(backlog => backlog.Frames.Count > 1 && backlog.Bytes * _backlogs.Count > least)
+                .Where(backlog => backlog.Frames.Count > 1 && backlog.Bytes * _backlogs.Count > minimum)
                 .MinBy(static backlog => backlog.Frames.First!.Value.Arrival)?.Frames.First;
             if (oldest is null)
             {
                 return null;
             }
 
-            oldest.Value.IsPushedOut = true;
+            oldest.Value.IsEvicted = true;
             Remove(oldest);
             return oldest.Value.Source;
         }
@@ -102,7 +102,7 @@ internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
                 Remove(frame);
             }
 
-            return !frame.Value.IsPushedOut;
+            return !frame.Value.IsEvicted;
         }
     }
 
@@ -120,7 +120,7 @@ internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
 
     private sealed record Frame(NodeAddress To, int Bytes, long Arrival, CancellationTokenSource Source)
     {
-        public bool IsPushedOut { get; set; }
+        public bool IsEvicted { get; set; }
     }
 
     private sealed class Backlog

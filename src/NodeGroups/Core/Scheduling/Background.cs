@@ -20,7 +20,7 @@ internal static class Background
         }
         catch (Exception exception)
         {
-            guard.OnLost(what, exception);
+            guard.OnStartFailed(what, exception);
         }
     }
 

@@ -28,19 +28,19 @@ internal interface INodeLoop
     bool IsSlow(NodeId member);
 
     /// <summary>Returns whether a peer's queue is so full that a call to it has to wait in
-    /// <see cref="PaceAsync"/>.</summary>
+    /// <see cref="ThrottleAsync"/>.</summary>
     bool IsCongested(NodeAddress target);
 
     /// <summary>Waits for a limited time while a peer's queue is full.</summary>
-    ValueTask PaceAsync(NodeAddress target, CancellationToken cancellationToken);
+    ValueTask ThrottleAsync(NodeAddress target, CancellationToken cancellationToken);
 
-    void Post(NodeCommand command, ReadTime time = ReadTime.Now);
+    void Post(NodeCommand command, ReadScheduling time = ReadScheduling.Now);
 
-    void Post(ILoopInput input, ReadTime time);
+    void Post(ILoopInput input, ReadScheduling time);
 
     /// <summary>Posts an input, and waits first if the mailbox is full.</summary>
-    ValueTask PostAsync(ILoopInput input, ReadTime time, CancellationToken cancellationToken);
+    ValueTask PostAsync(ILoopInput input, ReadScheduling time, CancellationToken cancellationToken);
 
-    /// <summary>Processes what was posted with <see cref="ReadTime.AtFlush"/>.</summary>
+    /// <summary>Processes what was posted with <see cref="ReadScheduling.AtFlush"/>.</summary>
     void Flush();
 }

@@ -14,17 +14,17 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
     private static readonly TimeSpan s_longestPause = TimeSpan.FromSeconds(5);
 
     /// <summary>A loop that has run for so long after its pause has recovered.</summary>
-    private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_recoveryDuration = TimeSpan.FromSeconds(2);
 
     /// <summary>A loop that has failed for this long counts as stuck. Instances can briefly lack memory at the same
     /// time, and must not all be restarted for that.</summary>
-    private static readonly TimeSpan s_stuckAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_stuckTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
 
     /// <summary>The current streak of failures for each kind of work.</summary>
     private readonly Dictionary<string, Streak> _streaks = [];
-    private volatile string? _lost;
+    private volatile string? _failedToStart;
     private volatile bool _isStopping;
     private volatile bool _hasStopped;
 
@@ -101,9 +101,9 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
     public TimeSpan OnFailed(string what, Exception exception) => Record(what, exception, isLoop: true, ownLog: null);
 
     /// <summary>Records that a loop could not even start, so that nothing will start it again.</summary>
-    public void OnLost(string what, Exception exception)
+    public void OnStartFailed(string what, Exception exception)
     {
-        _lost = what;
+        _failedToStart = what;
         Report(what, exception);
     }
 
@@ -115,22 +115,22 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
         {
             foreach ((string what, Streak streak) in _streaks)
             {
-                if (streak.IsLoop && Lasts(streak, now)
-                    && time.GetElapsedTime(streak.First, streak.Latest) >= s_stuckAfter)
+                if (streak.IsLoop && IsOngoing(streak, now)
+                    && time.GetElapsedTime(streak.First, streak.Latest) >= s_stuckTimeout)
                 {
                     return what;
                 }
             }
         }
 
-        return _lost;
+        return _failedToStart;
     }
 
     private bool IsOrdinaryEnd(Exception exception) =>
         (_isStopping || _hasStopped) && exception is OperationCanceledException or ObjectDisposedException;
 
-    private bool Lasts(in Streak streak, long now) =>
-        time.GetElapsedTime(streak.Latest, now) < streak.Pause + s_recovery;
+    private bool IsOngoing(in Streak streak, long now) =>
+        time.GetElapsedTime(streak.Latest, now) < streak.Pause + s_recoveryDuration;
 
     /// <returns>The pause before the next attempt.</returns>
     private TimeSpan Record(string what, Exception exception, bool isLoop, Action<Exception, TimeSpan>? ownLog)
@@ -170,7 +170,7 @@ internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log
         long now = time.GetTimestamp();
         lock (_lock)
         {
-            if (!_streaks.TryGetValue(what, out Streak streak) || !Lasts(streak, now))
+            if (!_streaks.TryGetValue(what, out Streak streak) || !IsOngoing(streak, now))
             {
                 _streaks[what] = new Streak(isLoop, First: now, Latest: now, Logged: now, pause);
                 return true;

@@ -23,7 +23,7 @@ internal readonly struct LoopLock
 
     /// <summary>Returns the requested time, unless this thread holds such a lock. In that case, it records the
     /// violation and prevents this thread from running the loop.</summary>
-    public static ReadTime Allow(ReadTime requested)
+    public static ReadScheduling Allow(ReadScheduling requested)
     {
         if (!IsHeldHere)
         {
@@ -31,7 +31,7 @@ internal readonly struct LoopLock
         }
 
         Violation ??= Environment.StackTrace;
-        return requested == ReadTime.Now ? ReadTime.Soon : requested;
+        return requested == ReadScheduling.Now ? ReadScheduling.Soon : requested;
     }
 
     public Scope EnterScope()

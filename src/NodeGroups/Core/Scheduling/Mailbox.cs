@@ -31,10 +31,10 @@ internal sealed class Mailbox<T>(
     private T[] _batch = new T[Math.Min(limit, 64)];
     private int _batchStart;
     private int _batchCount;
-    private Reader _reader;
-    private TaskCompletionSource? _room;
+    private ReaderState _reader;
+    private TaskCompletionSource? _spaceFreed;
 
-    private enum Reader
+    private enum ReaderState
     {
         Idle,
         Scheduled,
@@ -45,24 +45,24 @@ internal sealed class Mailbox<T>(
     public int Count => Volatile.Read(ref _incomingCount);
 
     /// <summary>Posts unless the limit is reached.</summary>
-    public bool TryPost(in T item, ReadTime time = ReadTime.Now) => Post(item, limit, time);
+    public bool TryPost(in T item, ReadScheduling time = ReadScheduling.Now) => Post(item, limit, time);
 
     /// <summary>Posts regardless of the limit. Use it for items that must not be lost and are bounded
     /// elsewhere.</summary>
-    public void Post(in T item, ReadTime time = ReadTime.Now) => Post(item, int.MaxValue, time);
+    public void Post(in T item, ReadScheduling time = ReadScheduling.Now) => Post(item, int.MaxValue, time);
 
     /// <summary>Posts an item, and waits first if the mailbox is full.</summary>
-    public ValueTask PostAsync(in T item, CancellationToken cancellationToken, ReadTime time = ReadTime.Now) =>
+    public ValueTask PostAsync(in T item, CancellationToken cancellationToken, ReadScheduling time = ReadScheduling.Now) =>
         TryPost(item, time) ? ValueTask.CompletedTask : PostSlowlyAsync(item, cancellationToken);
 
-    /// <summary>Posts items for <see cref="ReadTime.AtFlush"/>, and waits if the mailbox is full.</summary>
+    /// <summary>Posts items for <see cref="ReadScheduling.AtFlush"/>, and waits if the mailbox is full.</summary>
     public ValueTask PostAllAsync(List<T> items, CancellationToken cancellationToken)
     {
         lock (_lock)
         {
             if (_incomingCount + items.Count <= limit)
             {
-                MakeRoom(items.Count);
+                EnsureCapacity(items.Count);
                 items.CopyTo(_incoming, _incomingCount);
                 _incomingCount += items.Count;
                 return ValueTask.CompletedTask;
@@ -106,11 +106,11 @@ internal sealed class Mailbox<T>(
     /// item. After success, call <see cref="Exit"/>.</summary>
     public bool TryEnter()
     {
-        bool mayRead = LoopLock.Allow(ReadTime.Now) == ReadTime.Now;
+        bool mayRead = LoopLock.Allow(ReadScheduling.Now) == ReadScheduling.Now;
         lock (_lock)
         {
-            mayRead &= _reader == Reader.Idle && _incomingCount == 0;
-            _reader = mayRead ? Reader.Running : _reader;
+            mayRead &= _reader == ReaderState.Idle && _incomingCount == 0;
+            _reader = mayRead ? ReaderState.Running : _reader;
             return mayRead;
         }
     }
@@ -118,18 +118,18 @@ internal sealed class Mailbox<T>(
     /// <summary>Reads what was posted since <see cref="TryEnter"/>, and releases the reader role.</summary>
     public void Exit() => Run();
 
-    /// <summary>Reads what was posted for <see cref="ReadTime.AtFlush"/>.</summary>
+    /// <summary>Reads what was posted for <see cref="ReadScheduling.AtFlush"/>.</summary>
     public void Flush()
     {
-        ReadTime time = LoopLock.Allow(ReadTime.Now);
+        ReadScheduling time = LoopLock.Allow(ReadScheduling.Now);
         lock (_lock)
         {
-            if (_reader != Reader.Idle || _incomingCount == 0)
+            if (_reader != ReaderState.Idle || _incomingCount == 0)
             {
                 return;
             }
 
-            _reader = time == ReadTime.Soon ? Reader.Scheduled : Reader.Running;
+            _reader = time == ReadScheduling.Soon ? ReaderState.Scheduled : ReaderState.Running;
         }
 
         Start(time);
@@ -141,7 +141,7 @@ internal sealed class Mailbox<T>(
     {
         foreach (T item in items)
         {
-            await PostAsync(item, cancellationToken, ReadTime.AtFlush).ConfigureAwait(false);
+            await PostAsync(item, cancellationToken, ReadScheduling.AtFlush).ConfigureAwait(false);
         }
     }
 
@@ -150,7 +150,7 @@ internal sealed class Mailbox<T>(
         while (!TryPost(item))
         {
             Flush();
-            Task room;
+            Task spaceFreed;
             lock (_lock)
             {
                 if (_incomingCount < limit)
@@ -158,15 +158,15 @@ internal sealed class Mailbox<T>(
                     continue;
                 }
 
-                _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-                room = _room.Task;
+                _spaceFreed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                spaceFreed = _spaceFreed.Task;
             }
 
-            await room.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await spaceFreed.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
-    private bool Post(in T item, int atMost, ReadTime time)
+    private bool Post(in T item, int atMost, ReadScheduling time)
     {
         time = LoopLock.Allow(time);
         lock (_lock)
@@ -176,21 +176,21 @@ internal sealed class Mailbox<T>(
                 return false;
             }
 
-            MakeRoom(1);
+            EnsureCapacity(1);
             _incoming[_incomingCount++] = item;
-            if (_reader != Reader.Idle || time == ReadTime.AtFlush)
+            if (_reader != ReaderState.Idle || time == ReadScheduling.AtFlush)
             {
                 return true;
             }
 
-            _reader = time == ReadTime.Soon ? Reader.Scheduled : Reader.Running;
+            _reader = time == ReadScheduling.Soon ? ReaderState.Scheduled : ReaderState.Running;
         }
 
         Start(time);
         return true;
     }
 
-    private void MakeRoom(int items)
+    private void EnsureCapacity(int items)
     {
         if (_incomingCount + items > _incoming.Length)
         {
@@ -198,12 +198,12 @@ internal sealed class Mailbox<T>(
         }
     }
 
-    private void Start(ReadTime time)
+    private void Start(ReadScheduling time)
     {
-        if (time == ReadTime.Soon)
+        if (time == ReadScheduling.Soon)
         {
             // This thread must not read. If scheduling fails, the next poster reads.
-            TrySchedule(otherwise: Reader.Idle);
+            TrySchedule(otherwise: ReaderState.Idle);
         }
         else
         {
@@ -212,7 +212,7 @@ internal sealed class Mailbox<T>(
     }
 
     /// <returns>Whether another thread will read. If not, the state is set to <paramref name="otherwise"/>.</returns>
-    private bool TrySchedule(Reader otherwise)
+    private bool TrySchedule(ReaderState otherwise)
     {
         try
         {
@@ -226,7 +226,7 @@ internal sealed class Mailbox<T>(
 
         lock (_lock)
         {
-            if (_reader != Reader.Scheduled)
+            if (_reader != ReaderState.Scheduled)
             {
                 return true;
             }
@@ -240,12 +240,12 @@ internal sealed class Mailbox<T>(
     {
         lock (_lock)
         {
-            if (_reader != Reader.Scheduled)
+            if (_reader != ReaderState.Scheduled)
             {
                 return;
             }
 
-            _reader = Reader.Running;
+            _reader = ReaderState.Running;
         }
 
         Run();
@@ -287,7 +287,7 @@ internal sealed class Mailbox<T>(
             budget -= count;
             if (budget == 0)
             {
-                if (TryYield() && TrySchedule(otherwise: Reader.Running))
+                if (TryYield() && TrySchedule(otherwise: ReaderState.Running))
                 {
                     return;
                 }
@@ -308,7 +308,7 @@ internal sealed class Mailbox<T>(
                 return false;
             }
 
-            _reader = Reader.Scheduled;
+            _reader = ReaderState.Scheduled;
             return true;
         }
     }
@@ -322,12 +322,12 @@ internal sealed class Mailbox<T>(
             return true;
         }
 
-        TaskCompletionSource? room;
+        TaskCompletionSource? spaceFreed;
         lock (_lock)
         {
             if (_incomingCount == 0)
             {
-                _reader = Reader.Idle;
+                _reader = ReaderState.Idle;
                 return false;
             }
 
@@ -335,11 +335,11 @@ internal sealed class Mailbox<T>(
             _batchStart = 0;
             _batchCount = _incomingCount;
             _incomingCount = 0;
-            room = _room;
-            _room = null;
+            spaceFreed = _spaceFreed;
+            _spaceFreed = null;
         }
 
-        room?.SetResult();
+        spaceFreed?.SetResult();
         return true;
     }
 }

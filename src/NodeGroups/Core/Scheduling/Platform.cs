@@ -11,7 +11,7 @@ internal abstract class Platform
     {
         Clock = clock;
         ClockOrigin = clock.GetTimestamp();
-        Promptness = new Promptness(this);
+        LagMonitor = new ProcessLagMonitor(this);
     }
 
     public TimeProvider Clock { get; }
@@ -22,13 +22,13 @@ internal abstract class Platform
     /// <summary>Gets the monitor that adds pool threads while handlers block; null if there is none.</summary>
     public abstract PoolWatch? PoolWatch { get; }
 
-    /// <summary>Gets whether work queues have a <see cref="WorkWatch"/>. Without it, they do not batch their
+    /// <summary>Gets whether work queues have a <see cref="BlockedWorkerDetector"/>. Without it, they do not batch their
     /// commands.</summary>
     public abstract bool WatchesWorkers { get; }
 
     /// <summary>Gets the monitor of the process's lag. All nodes share it, because they share the thread
     /// pool.</summary>
-    public Promptness Promptness { get; }
+    public ProcessLagMonitor LagMonitor { get; }
 
     /// <summary>Gets whether it is known that no work waits in the pool's queue.</summary>
     public virtual bool IsPoolIdle => false;
@@ -63,5 +63,5 @@ internal abstract class Platform
     /// <summary>Draws hexadecimal digits, in lower case, that no other node can guess.</summary>
     public abstract string DrawSecret(int digits);
 
-    public abstract ProcessFigures ReadFigures();
+    public abstract ProcessStatistics ReadStatistics();
 }

@@ -8,21 +8,21 @@ internal sealed class PoolMinimum(Func<int> read, Action<int> write)
 {
     public const int Limit = 1024;
 
-    private int _usual;
+    private int _baseline;
     private int _raised;
 
     public bool IsRaised => _raised != 0;
 
-    /// <summary>Raises the minimum to the application's value plus <paramref name="more"/>. Never lowers it.</summary>
-    public void Raise(int more)
+    /// <summary>Raises the minimum to the application's value plus <paramref name="extraThreads"/>. Never lowers it.</summary>
+    public void Raise(int extraThreads)
     {
         int now = read();
         if (now != _raised)
         {
-            _usual = now;
+            _baseline = now;
         }
 
-        int number = Math.Min(_usual + more, Limit);
+        int number = Math.Min(_baseline + extraThreads, Limit);
         if (number > now)
         {
             write(number);
@@ -30,16 +30,16 @@ internal sealed class PoolMinimum(Func<int> read, Action<int> write)
         }
     }
 
-    /// <summary>Lowers the minimum to the application's value plus <paramref name="more"/>.</summary>
-    public void Lower(int more)
+    /// <summary>Lowers the minimum to the application's value plus <paramref name="extraThreads"/>.</summary>
+    public void Lower(int extraThreads)
     {
         int now = read();
-        int number = now == _raised ? Math.Min(now, _usual + more) : now;
+        int number = now == _raised ? Math.Min(now, _baseline + extraThreads) : now;
         if (number < now)
         {
             write(number);
         }
 
-        _raised = now == _raised && number > _usual ? number : 0;
+        _raised = now == _raised && number > _baseline ? number : 0;
     }
 }

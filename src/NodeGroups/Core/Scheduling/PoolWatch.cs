@@ -15,7 +15,7 @@ namespace NodeGroups.Runtime;
 internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idleMilliseconds) : IThreadPoolWorkItem
 {
     /// <summary>An <see cref="AppContext"/> switch, true by default. If it is false, <see cref="Shared"/> is null and
-    /// queues have no <see cref="WorkWatch"/>, so that neither depends on real time.</summary>
+    /// queues have no <see cref="BlockedWorkerDetector"/>, so that neither depends on real time.</summary>
     public const string SwitchName = "NodeGroups.RaiseThreadPoolMinimum";
 
     private const int CheckMilliseconds = 20;
@@ -36,11 +36,11 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
     private ITimer? _retry;
     private volatile bool _hasRun = true;
     private int _pause = CheckMilliseconds;
-    private int _more;
-    private int _held;
-    private long _queued;
-    private long _counted;
-    private long _changed;
+    private int _extraThreads;
+    private int _heldThreads;
+    private long _queuedAt;
+    private long _countedAt;
+    private long _changedAt;
 
     public static PoolWatch? Shared =>
         AppContext.TryGetSwitch(SwitchName, out bool isOn) && !isOn ? null : s_shared;
@@ -154,13 +154,13 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
             }
             else
             {
-                _held = 0;
+                _heldThreads = 0;
             }
 
-            if (_minimum.IsRaised && Environment.TickCount64 - _changed >= CalmMilliseconds)
+            if (_minimum.IsRaised && Environment.TickCount64 - _changedAt >= CalmMilliseconds)
             {
-                _changed = Environment.TickCount64;
-                _minimum.Lower(_held);
+                _changedAt = Environment.TickCount64;
+                _minimum.Lower(_heldThreads);
             }
         }
     }
@@ -190,8 +190,8 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
         else if (ThreadPool.PendingWorkItemCount > 0)
         {
             _pause = CheckMilliseconds;
-            _more = 0;
-            _queued = Environment.TickCount64;
+            _extraThreads = 0;
+            _queuedAt = Environment.TickCount64;
             _hasRun = false;
             ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
@@ -200,25 +200,25 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
             _pause = Math.Min(2 * _pause, CalmCheckMilliseconds);
         }
 
-        if (_minimum.IsRaised && Environment.TickCount64 - _counted >= CountMilliseconds)
+        if (_minimum.IsRaised && Environment.TickCount64 - _countedAt >= CountMilliseconds)
         {
-            _counted = Environment.TickCount64;
-            _held = CopyBusy().Sum(static user => user.CountHeldThreads());
+            _countedAt = Environment.TickCount64;
+            _heldThreads = CopyBusy().Sum(static user => user.CountHeldThreads());
         }
     }
 
     private void RaiseIfLate()
     {
-        long waited = Environment.TickCount64 - _queued;
-        if (waited < BlockedMilliseconds || (waited < LateMilliseconds && (_more > 0 || !IsAnyHeld())))
+        long waited = Environment.TickCount64 - _queuedAt;
+        if (waited < BlockedMilliseconds || (waited < LateMilliseconds && (_extraThreads > 0 || !IsAnyHeld())))
         {
             return;
         }
 
         // Add an extra thread each time, because other code may block too. If that does not help at once, the
         // processors are busy.
-        _queued = _changed = Environment.TickCount64;
-        _minimum.Raise(CopyBusy().Sum(static user => user.Running) + _more++);
+        _queuedAt = _changedAt = Environment.TickCount64;
+        _minimum.Raise(CopyBusy().Sum(static user => user.Running) + _extraThreads++);
     }
 
     private bool IsAnyHeld() => Array.Exists(CopyBusy(), static user => user.HoldsThreads);

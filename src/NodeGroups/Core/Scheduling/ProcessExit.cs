@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 internal sealed class ProcessExit : IDisposable
 {
     /// <summary>The longest time for which the work may delay the exit.</summary>
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(10);
 
     private static readonly Lock s_lock = new();
     private static readonly List<ProcessExit> s_registered = [];
@@ -46,6 +46,6 @@ internal sealed class ProcessExit : IDisposable
             registered = [.. s_registered];
         }
 
-        Task.WaitAny([Task.WhenAll(registered.Select(static one => Background.Run(one._work)))], s_limit);
+        Task.WaitAny([Task.WhenAll(registered.Select(static one => Background.Run(one._work)))], s_timeout);
     }
 }

@@ -54,10 +54,10 @@ internal sealed class ProcessPlatform : Platform
         }
     }
 
-    public override ProcessFigures ReadFigures()
+    public override ProcessStatistics ReadStatistics()
     {
         long used = GC.GetTotalMemory(forceFullCollection: false);
         long total = Math.Max(used, GC.GetGCMemoryInfo().TotalCommittedBytes); // 0 before the first collection
-        return new ProcessFigures(Environment.ProcessId, used, total);
+        return new ProcessStatistics(Environment.ProcessId, used, total);
     }
 }

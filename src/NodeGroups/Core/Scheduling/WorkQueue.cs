@@ -7,10 +7,10 @@ namespace NodeGroups.Runtime;
 /// one worker, which saves thread switches. Thread-safe.</summary>
 /// <remarks>
 /// A worker runs items until none is left or its <see cref="Budget"/> is spent. If an item blocks or computes for long,
-/// <see cref="WorkWatch"/> requests another worker after about two milliseconds. While items wait, each new worker then
+/// <see cref="BlockedWorkerDetector"/> requests another worker after about two milliseconds. While items wait, each new worker then
 /// requests the next worker before it runs an item. If handlers hold all pool threads, <see cref="PoolWatch"/> adds
 /// more.
-/// <para>Items may defer their commands to the node's loop (see <see cref="Gathers"/>), so that the commands share one
+/// <para>Items may defer their commands to the node's loop (see <see cref="CanDeferCommands"/>), so that the commands share one
 /// batch and one socket write. A worker flushes deferred commands when it starts and ends, and between items if they
 /// are old.</para>
 /// </remarks>
@@ -19,24 +19,24 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     public const int Budget = 256;
 
     /// <summary>The number of items after which a worker looks at the clock.</summary>
-    private const int ClockItems = 8;
+    private const int ItemsPerClockCheck = 8;
 
     /// <summary>With this many running calls, commands are processed on the thread pool. One thread switch then costs
     /// less than a batch for each command.</summary>
-    private const int GatherFrom = 8;
+    private const int BatchingThreshold = 8;
 
     /// <summary>The number of items at which it pays to split their commands into two socket writes.</summary>
-    private const int SplitFrom = 16;
+    private const int SplitThreshold = 16;
 
     /// <summary>The age at which commands are flushed between items.</summary>
-    private static readonly TimeSpan s_oldCommands = TimeSpan.FromMicroseconds(200);
+    private static readonly TimeSpan s_flushInterval = TimeSpan.FromMicroseconds(200);
 
     private readonly ConcurrentQueue<T> _items = new();
     private readonly TimeProvider _clock;
     private readonly Action<T> _run;
     private readonly Action _flush;
-    private readonly Func<int>? _countAway;
-    private readonly WorkWatch? _watch;
+    private readonly Func<int>? _countRemoteCalls;
+    private readonly BlockedWorkerDetector? _watch;
     private readonly LoopGuard _guard;
     private int _requested;
 
@@ -45,35 +45,35 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     /// <param name="guard">Receives the exceptions of items. The other items still run.</param>
     /// <param name="run">Runs an item.</param>
     /// <param name="flush">Processes the deferred commands.</param>
-    /// <param name="countAway">Returns how many calls other nodes are working on. If there are few, commands are also
+    /// <param name="countRemoteCalls">Returns how many calls other nodes are working on. If there are few, commands are also
     /// flushed after half of the items, so that both sides stay busy. Null disables this.</param>
-    public WorkQueue(Platform platform, LoopGuard guard, Action<T> run, Action flush, Func<int>? countAway = null)
+    public WorkQueue(Platform platform, LoopGuard guard, Action<T> run, Action flush, Func<int>? countRemoteCalls = null)
     {
         _clock = platform.Clock;
         _guard = guard;
         _run = run;
         _flush = flush;
-        _countAway = countAway;
+        _countRemoteCalls = countRemoteCalls;
         if (platform.WatchesWorkers)
         {
-            _watch = new WorkWatch(NodeTime.Of(_clock, platform), () => !_items.IsEmpty, RequestWorker);
+            _watch = new BlockedWorkerDetector(NodeTime.Of(_clock, platform), () => !_items.IsEmpty, RequestWorker);
         }
     }
 
     /// <summary>Whether the calling code may defer commands: it runs on a worker that has several items and has not
     /// been found blocked.</summary>
-    public bool Gathers => _watch is { IsPrompt: true };
+    public bool CanDeferCommands => _watch is { IsOnUnblockedWorker: true };
 
     /// <summary>Returns when the loop should process a command that this thread posts.</summary>
     /// <param name="running">The number of running calls, which may soon post commands, too.</param>
-    public ReadTime TimeAmong(int running) =>
-        Gathers ? ReadTime.AtFlush : running < GatherFrom ? ReadTime.Now : ReadTime.Soon;
+    public ReadScheduling ChooseScheduling(int running) =>
+        CanDeferCommands ? ReadScheduling.AtFlush : running < BatchingThreshold ? ReadScheduling.Now : ReadScheduling.Soon;
 
     /// <summary>Flushes a just-deferred command if the worker has meanwhile been found blocked. Such a worker may never
     /// end, and the flush on its behalf may already have happened.</summary>
-    public void FlushIfLate(ReadTime time)
+    public void FlushIfBlocked(ReadScheduling time)
     {
-        if (time == ReadTime.AtFlush && !Gathers)
+        if (time == ReadScheduling.AtFlush && !CanDeferCommands)
         {
             _flush();
         }
@@ -115,7 +115,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     private void Work()
     {
         Interlocked.Exchange(ref _requested, 0);
-        WorkWatch? watched = null;
+        BlockedWorkerDetector? watched = null;
         try
         {
             _flush();
@@ -127,7 +127,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
                 {
                     _flush();
                 }
-                else if (i % ClockItems == 0)
+                else if (i % ItemsPerClockCheck == 0)
                 {
                     FlushIfOld(ref flushed);
                 }
@@ -135,7 +135,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
                 if (watched is null && _watch is not null && !_items.IsEmpty)
                 {
                     watched = _watch;
-                    watched.Begin();
+                    watched.OnWorkerStarted();
                 }
 
                 if (_watch is null or { IsBlocked: true })
@@ -148,7 +148,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
         }
         finally
         {
-            watched?.End();
+            watched?.OnWorkerEnded();
             _flush();
             Start();
         }
@@ -156,13 +156,13 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 
     /// <summary>Returns the item before which commands are flushed; 0 for none.</summary>
     private int FindHalf() =>
-        _countAway is not null && _items.Count is var items and >= SplitFrom && _countAway() <= items / 4
+        _countRemoteCalls is not null && _items.Count is var items and >= SplitThreshold && _countRemoteCalls() <= items / 4
             ? items / 2
             : 0;
 
     private void FlushIfOld(ref long flushed)
     {
-        if (_clock.GetElapsedTime(flushed) > s_oldCommands)
+        if (_clock.GetElapsedTime(flushed) > s_flushInterval)
         {
             _flush();
             flushed = _clock.GetTimestamp();

@@ -22,14 +22,14 @@ internal sealed class SeedFinder(
     Action<NodeCommand> post)
 {
     /// <summary>The name of its loops in the log.</summary>
-    public const string Work = "finding seed nodes";
+    public const string LoopName = "finding seed nodes";
 
     /// <summary>The interval between searches while the node joins.</summary>
-    private static readonly TimeSpan s_joiningPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_joiningInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>The interval after which unchanged addresses are posted again. The node stops contacting an address
     /// that led to itself, but a load balancer's address may lead to another node later.</summary>
-    private static readonly TimeSpan s_memory = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan s_repostInterval = TimeSpan.FromMinutes(1);
 
     private readonly SeedQuery[] _queries =
         [.. options.SeedSources.Select(source => new SeedQuery(source, options.TimeProvider, logger))];
@@ -58,7 +58,7 @@ internal sealed class SeedFinder(
     public async Task RunAsync(Func<bool> hasJoined, CancellationToken stopped)
     {
         LoopGuard loops = NodeTime.Of(options.TimeProvider).Loops;
-        await Task.WhenAll(Searches.Select(query => loops.RunAsync(Work, () => RepeatAsync(query), stopped)))
+        await Task.WhenAll(Searches.Select(query => loops.RunAsync(LoopName, () => RepeatAsync(query), stopped)))
             .ConfigureAwait(false);
 
         async Task RepeatAsync(SeedQuery? query)
@@ -67,7 +67,7 @@ internal sealed class SeedFinder(
             {
                 await SearchAsync(query, stopped).ConfigureAwait(false);
                 await Task.Delay(
-                    hasJoined() ? options.Membership.RejoinInterval : s_joiningPause, options.TimeProvider, stopped)
+                    hasJoined() ? options.Membership.RejoinInterval : s_joiningInterval, options.TimeProvider, stopped)
                     .ConfigureAwait(false);
             }
         }
@@ -108,7 +108,7 @@ internal sealed class SeedFinder(
     }
 
     private bool CanBeMany(NodeAddress seed) =>
-        resolver is not null && seed.Host != "localhost" && HostResolver.Read(seed.Host) is null;
+        resolver is not null && seed.Host != "localhost" && HostResolver.ParseAddress(seed.Host) is null;
 
     /// <summary>Replaces a name with its IP addresses if it has several. Any other name is kept, because a member may
     /// advertise it.</summary>
@@ -126,7 +126,7 @@ internal sealed class SeedFinder(
         catch (Exception exception) when (exception is SocketException or TimeoutException)
         {
             // The transport dials the name, and reports why that fails.
-            resolution = new Resolution([seed], Listed: HostResolver.IsAnswer(exception) ? [] : null);
+            resolution = new Resolution([seed], Listed: HostResolver.IsHostNotFound(exception) ? [] : null);
         }
 
         lock (_lock)
@@ -156,7 +156,7 @@ internal sealed class SeedFinder(
             NodeAddress[] seeds =
                 [.. given.SelectMany(seed => _resolved.GetValueOrDefault(seed)?.Seeds ?? [seed]).Distinct()];
             if (!seeds.ToHashSet().SetEquals(_seeds)
-                || (_reported is { } last && options.TimeProvider.GetElapsedTime(last) >= s_memory))
+                || (_reported is { } last && options.TimeProvider.GetElapsedTime(last) >= s_repostInterval))
             {
                 _reported = options.TimeProvider.GetTimestamp();
                 Volatile.Write(ref _seeds, seeds);

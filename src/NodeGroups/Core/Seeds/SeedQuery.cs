@@ -11,8 +11,8 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     /// <summary>The limit of concurrent calls. Calls can pile up if a source ignores its cancellation token.</summary>
     private const int RunningLimit = 4;
 
-    private static readonly TimeSpan s_limit = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan s_repetitionPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_repeatedLogInterval = TimeSpan.FromMinutes(10);
 
     /// <summary>Whether the source is the application's, so that its exceptions need their stack traces.</summary>
     private readonly bool _isCustom = source is not (SeedFile or SeedFolderEntry);
@@ -37,13 +37,13 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     /// <summary>Queries the source once. Throws only if <paramref name="stopped"/> is cancelled.</summary>
     public async Task RunAsync(CancellationToken stopped)
     {
-        using CancellationTokenSource late = new(s_limit, time);
+        using CancellationTokenSource timeout = new(s_timeout, time);
         string? problem = null;
         Exception? failure = null;
         IReadOnlyList<NodeAddress>? listed = null;
         try
         {
-            IReadOnlyList<NodeAddress> found = await FindAsync(late, stopped).ConfigureAwait(false);
+            IReadOnlyList<NodeAddress> found = await FindAsync(timeout, stopped).ConfigureAwait(false);
             if (found is null or { Count: 0 })
             {
                 problem = "The source returned no addresses.";
@@ -58,9 +58,9 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
                 problem = "The source returned an address without a host or port.";
             }
         }
-        catch (OperationCanceledException) when (late.IsCancellationRequested && !stopped.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested && !stopped.IsCancellationRequested)
         {
-            problem = $"The source did not respond within {s_limit.TotalSeconds} s.";
+            problem = $"The source did not respond within {s_timeout.TotalSeconds} s.";
         }
         catch (Exception exception) when (!stopped.IsCancellationRequested)
         {
@@ -88,14 +88,14 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     }
 
     /// <exception cref="OperationCanceledException">The source did not answer in time, or the node stopped.</exception>
-    private async Task<IReadOnlyList<NodeAddress>> FindAsync(CancellationTokenSource late, CancellationToken stopped)
+    private async Task<IReadOnlyList<NodeAddress>> FindAsync(CancellationTokenSource timeout, CancellationToken stopped)
     {
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stopped);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopped);
         CancellationToken token = either.Token;
         if (Interlocked.Increment(ref _running) > RunningLimit)
         {
             Interlocked.Decrement(ref _running);
-            await late.CancelAsync().ConfigureAwait(false);
+            await timeout.CancelAsync().ConfigureAwait(false);
             throw new OperationCanceledException();
         }
 
@@ -150,7 +150,7 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
             if (_lastFailure is not { } last || last.Problem != problem)
             {
                 _lastFailure?.Limit.Flush();
-                _lastFailure = (problem, new RateLimitedLog(time, LogSuppressed, limit: 1, s_repetitionPause));
+                _lastFailure = (problem, new RateLimitedLog(time, LogSuppressed, limit: 1, s_repeatedLogInterval));
             }
 
             if (_lastFailure.Value.Limit.TryAcquire())

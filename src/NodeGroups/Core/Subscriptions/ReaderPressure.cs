@@ -21,7 +21,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
 
     /// <summary>Gets how many bytes may still be in flight after publishers are held: the retention limit, plus each
     /// member's allowance for its own large payloads.</summary>
-    public double UnderwayBytes =>
+    public double InFlightBytes =>
         settings.RetainedBytesLimit + (Math.Max(1, group.View.Members.Count) * (settings.Large.BytesLimit / 2.0));
 
     /// <summary>Records that a subscription has fallen behind, caught up or ended. Posts to the loop.</summary>
@@ -30,7 +30,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
         long now = time.GetTimestamp();
         using (_lock.EnterScope())
         {
-            subscription.AllowUnderway(UnderwayBytes);
+            subscription.AllowInFlight(InFlightBytes);
             if (!subscription.IsBehind)
             {
                 _behind.Remove(subscription);
@@ -71,7 +71,7 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
 
             if (advanced.Length > 0)
             {
-                Array.ForEach(advanced, static subscription => subscription.UpdatePressure(endsBelowMark: true));
+                Array.ForEach(advanced, static subscription => subscription.UpdatePressure(endsBelowThreshold: true));
                 Renew();
             }
         }
@@ -85,12 +85,12 @@ internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSet
         {
             long since = _behind[subscription].Since;
             _behind[subscription] = (since, now);
-            subscription.FollowReader(time.GetElapsedTime(since, now), UnderwayBytes);
+            subscription.FollowReader(time.GetElapsedTime(since, now), InFlightBytes);
         }
 
         // Publishers do not wait for a stalled reader, and would fill any extra capacity.
         bool hasStopped = time.GetElapsedTime(_behind[subscription].Advanced, now) >= settings.HoldLimit;
-        subscription.AllowUnderway(hasStopped ? 0 : UnderwayBytes);
+        subscription.AllowInFlight(hasStopped ? 0 : InFlightBytes);
         return hasRead;
     }
 

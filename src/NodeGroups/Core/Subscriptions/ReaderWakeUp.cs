@@ -14,7 +14,7 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
     private TaskCompletionSource? _others;
     private bool _hasFirst;
     private volatile bool _isRunning;
-    private long? _takenAtLook;
+    private long? _takenAtCheck;
     private long? _takenAtCount;
 
     public TopicKey Topic => buffer.Topic;
@@ -48,7 +48,7 @@ internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : 
 
     /// <summary>Returns whether the first reader has held a thread since the last call without taking a rumor. Only one
     /// thread may call it.</summary>
-    public bool StillHoldsThread() => HoldsThreadSince(ref _takenAtLook);
+    public bool StillHoldsThread() => HoldsThreadSince(ref _takenAtCheck);
 
     /// <summary>Like <see cref="StillHoldsThread"/>, but for the counts of <see cref="PoolWatch"/>, which are a second
     /// apart. Its other checks can be close together, which justifies adding a thread but not logging a

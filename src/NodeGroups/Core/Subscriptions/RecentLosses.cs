@@ -34,7 +34,7 @@ internal sealed class RecentLosses(GossipSettings settings, TimeProvider timePro
     public void WarnOfFailure() => _failedAt = timeProvider.GetTimestamp();
 
     /// <summary>Reports the stored losses and warnings of a subscription's group to that subscription.</summary>
-    public void Tell(Subscription subscription)
+    public void ReportTo(Subscription subscription)
     {
         Expire();
         GroupName group = subscription.Key.Group;

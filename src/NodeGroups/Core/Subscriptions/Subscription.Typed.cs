@@ -22,10 +22,10 @@ internal sealed class Subscription<T>(
     }
 
     /// <summary>Takes the oldest message that can be read; null if there is none.</summary>
-    private Rumor<T>? Take(PayloadBuffer? room, CancellationToken cancellationToken)
+    private Rumor<T>? Take(PayloadBuffer? scratch, CancellationToken cancellationToken)
     {
         // After a cancellation, the next message stays for a reader that continues with another token.
-        while (!cancellationToken.IsCancellationRequested && TryRead(room, out BufferedRumor rumor))
+        while (!cancellationToken.IsCancellationRequested && TryRead(scratch, out BufferedRumor rumor))
         {
             if (Read(rumor.Payload, out T? value) is not { } cause)
             {

@@ -22,14 +22,14 @@ internal sealed class TopicBacklog
 
     /// <summary>Returns the possible steps for freeing memory. Buffers share messages, so a message is freed only when
     /// all of them drop it. Each step therefore affects all readers with at least a certain lag.</summary>
-    public IEnumerable<Cut> ListCuts()
+    public IEnumerable<PruneStep> ListPruneSteps()
     {
         long rest = 0;
         foreach ((_, BufferFootprint footprint) in _readers.OrderBy(static reader => reader.Footprint.Lag))
         {
             if (footprint.Total > rest)
             {
-                yield return new Cut(this, footprint.Lag, rest);
+                yield return new PruneStep(this, footprint.Lag, rest);
                 rest = footprint.Total;
             }
         }
@@ -57,5 +57,5 @@ internal sealed class TopicBacklog
     /// <param name="Topic">The topic.</param>
     /// <param name="Lag">The smallest lag of the readers that lose messages.</param>
     /// <param name="Rest">The footprint that the other readers need.</param>
-    internal readonly record struct Cut(TopicBacklog Topic, long Lag, long Rest);
+    internal readonly record struct PruneStep(TopicBacklog Topic, long Lag, long Rest);
 }

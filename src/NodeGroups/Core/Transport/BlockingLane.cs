@@ -11,7 +11,7 @@ internal sealed class BlockingLane(int limit)
     public long Bytes => _frames.Bytes;
 
     /// <summary>Returns whether a frame fits, and no other sender waits.</summary>
-    public bool HasRoom(int bytes) => _waiters.IsEmpty && _frames.HasRoom(bytes);
+    public bool HasSpace(int bytes) => _waiters.IsEmpty && _frames.HasSpace(bytes);
 
     /// <summary>Copies a frame if it fits and no other sender waits.</summary>
     public bool TryAdd(ReadOnlySpan<byte> frame) => _waiters.IsEmpty && _frames.TryAdd(frame);
@@ -20,7 +20,7 @@ internal sealed class BlockingLane(int limit)
     /// <returns>False if the frame already fits.</returns>
     public bool TryWait(SendWaiter waiter)
     {
-        if (HasRoom(waiter.Frame.Length))
+        if (HasSpace(waiter.Frame.Length))
         {
             return false;
         }

@@ -72,9 +72,9 @@ internal sealed class DialProblems(ITransport transport)
         PeerSignal.Rejected =>
             "the handshake was rejected. Check that both nodes have the same ClusterId, and read the logs of their "
             + "transports.",
-        PeerSignal.Refused => IInspectableTransport.IsClosedPort,
+        PeerSignal.Refused => IInspectableTransport.ClosedPortProblem,
         PeerSignal.TimedOut => "the transport could not reach that address.",
-        PeerSignal.Self => IInspectableTransport.IsThisNode,
+        PeerSignal.Self => IInspectableTransport.OwnAddressProblem,
         _ => null,
     };
 }

@@ -5,10 +5,10 @@ namespace NodeGroups.Transport;
 internal static class FlushWait
 {
     /// <summary>The time without progress after which the wait ends.</summary>
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest wait. It equals the time that a node without children has for its whole shutdown.</summary>
-    private static readonly TimeSpan s_longest = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan s_totalTimeout = TimeSpan.FromSeconds(6);
 
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);
 
@@ -21,8 +21,8 @@ internal static class FlushWait
         long started = time.GetTimestamp();
         long latest = started;
         long seen = progress();
-        while (!done.IsCompleted && time.GetElapsedTime(latest) < s_patience
-            && time.GetElapsedTime(started) < s_longest)
+        while (!done.IsCompleted && time.GetElapsedTime(latest) < s_stallTimeout
+            && time.GetElapsedTime(started) < s_totalTimeout)
         {
             await done.WaitAsync(s_interval, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (progress() is long now && now != seen)

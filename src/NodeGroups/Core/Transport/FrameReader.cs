@@ -17,7 +17,7 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
     private const int LargestUsualBuffer = 262_144;
 
     /// <summary>The size of the next buffer. It adapts to the number of bytes that arrive at a time.</summary>
-    private int _usual = SmallestBuffer;
+    private int _nextBufferSize = SmallestBuffer;
     private byte[]? _buffer;
     private int _filled;
     private long _partialSince;
@@ -58,7 +58,7 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
                 RecordPart();
             }
 
-            int read = await stream.ReadAsync(MakeRoom(), cancellationToken).ConfigureAwait(false);
+            int read = await stream.ReadAsync(GetFreeSpace(), cancellationToken).ConfigureAwait(false);
             if (read == 0)
             {
                 return _filled == 0 ? FrameReadResult.End : FrameReadResult.Truncated;
@@ -93,9 +93,9 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
         }
 
         byte[] frames = _buffer!;
-        _usual = Math.Clamp(Math.Max(2 * _filled, _usual - (_usual / 4)), SmallestBuffer, LargestUsualBuffer);
+        _nextBufferSize = Math.Clamp(Math.Max(2 * _filled, _nextBufferSize - (_nextBufferSize / 4)), SmallestBuffer, LargestUsualBuffer);
         _filled -= end;
-        _buffer = _filled == 0 ? null : Copy(frames.AsSpan(end, _filled), _usual);
+        _buffer = _filled == 0 ? null : Copy(frames.AsSpan(end, _filled), _nextBufferSize);
         if (frames.Length > 4 * end)
         {
             // Queues count only the bytes of frames, so frames must not keep a much larger array alive.
@@ -106,13 +106,13 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
 
         Frames = frames.AsMemory(0, end);
         Volatile.Write(ref _partialStart, 0);
-        Restart(_filled);
+        ResetStallTimer(_filled);
         return FrameReadResult.Frames;
     }
 
-    private Memory<byte> MakeRoom()
+    private Memory<byte> GetFreeSpace()
     {
-        _buffer ??= BufferPool.Shared.Rent(_usual);
+        _buffer ??= BufferPool.Shared.Rent(_nextBufferSize);
         if (_filled == _buffer.Length)
         {
             byte[] full = _buffer;
@@ -135,7 +135,7 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
     {
         if (_filled - _partialBytes >= ProgressBytes)
         {
-            Restart(_filled);
+            ResetStallTimer(_filled);
         }
 
         if (_partialSince == 0)
@@ -146,7 +146,7 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
     }
 
     /// <summary>Resets the stall timer, which starts again at the next read.</summary>
-    private void Restart(long bytes)
+    private void ResetStallTimer(long bytes)
     {
         Volatile.Write(ref _partialBytes, bytes);
         Volatile.Write(ref _partialSince, 0);

@@ -23,7 +23,7 @@ internal readonly record struct InboundBatch(
     bool IsPooled = false)
 {
     /// <summary>Removes the first frame from <paramref name="frames"/> and returns it.</summary>
-    public static ReadOnlyMemory<byte> Cut(ref ReadOnlyMemory<byte> frames)
+    public static ReadOnlyMemory<byte> TakeFirst(ref ReadOnlyMemory<byte> frames)
     {
         int length = (int)BinaryPrimitives.ReadUInt32LittleEndian(frames.Span);
         ReadOnlyMemory<byte> first = frames[..length];

@@ -5,7 +5,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Transport;
 
 /// <summary>A transport's queue of received frames and signals. Posting never blocks. For back-pressure, a producer of
-/// frames awaits <see cref="WaitForRoomAsync"/> afterwards.</summary>
+/// frames awaits <see cref="WaitForSpaceAsync"/> afterwards.</summary>
 /// <remarks>In inline mode, the reader runs on the posting thread, for low latency. So never post while holding a lock,
 /// or on a thread of the application.</remarks>
 internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
@@ -14,7 +14,7 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
         new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = inline });
 
     private readonly Lock _gate = new();
-    private TaskCompletionSource? _room;
+    private TaskCompletionSource? _space;
     private int _frames;
     private long _bytes;
     private int _readers;
@@ -34,28 +34,28 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
     /// <summary>Gets whether another batch waits already.</summary>
     public bool HasMore => _batches.Reader.TryPeek(out _);
 
-    private bool HasRoom => Volatile.Read(ref _frames) < frameLimit && Volatile.Read(ref _bytes) < byteLimit;
+    private bool HasSpace => Volatile.Read(ref _frames) < frameLimit && Volatile.Read(ref _bytes) < byteLimit;
 
     /// <summary>Waits until frames and bytes are below their limits.</summary>
-    public ValueTask WaitForRoomAsync()
+    public ValueTask WaitForSpaceAsync()
     {
-        if (HasRoom)
+        if (HasSpace)
         {
             return default;
         }
 
         lock (_gate)
         {
-            _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            TaskCompletionSource room = _room;
+            _space ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            TaskCompletionSource space = _space;
             Interlocked.MemoryBarrier();
-            if (HasRoom || _completed)
+            if (HasSpace || _completed)
             {
-                _room = null;
-                room.TrySetResult();
+                _space = null;
+                space.TrySetResult();
             }
 
-            return new ValueTask(room.Task);
+            return new ValueTask(space.Task);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
     {
         _completed = true;
         _batches.Writer.TryComplete();
-        ReleaseRoom();
+        SignalSpace();
     }
 
     /// <summary>Reads all batches. A batch counts against the limits until the next batch is requested.</summary>
@@ -115,7 +115,7 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
             ReadOnlyMemory<byte> rest = batch.Frames;
             while (!rest.IsEmpty)
             {
-                yield return new ReceivedFrame(batch.From, InboundBatch.Cut(ref rest));
+                yield return new ReceivedFrame(batch.From, InboundBatch.TakeFirst(ref rest));
             }
         }
     }
@@ -124,18 +124,18 @@ internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
     {
         Interlocked.Add(ref _frames, -batch.Count);
         Interlocked.Add(ref _bytes, -batch.Frames.Length);
-        if (HasRoom && Volatile.Read(ref _room) is not null)
+        if (HasSpace && Volatile.Read(ref _space) is not null)
         {
-            ReleaseRoom();
+            SignalSpace();
         }
     }
 
-    private void ReleaseRoom()
+    private void SignalSpace()
     {
         lock (_gate)
         {
-            _room?.TrySetResult();
-            _room = null;
+            _space?.TrySetResult();
+            _space = null;
         }
     }
 }

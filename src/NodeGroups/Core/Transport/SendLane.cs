@@ -14,18 +14,18 @@ internal sealed class SendLane(int limit)
 
     /// <summary>The number of bytes that are usually queued when the writer takes a chunk. A chunk of that size sends
     /// them in one write.</summary>
-    private long _usual;
+    private long _usualBytes;
 
     /// <summary>Gets the number of bytes that wait.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>Returns whether a frame fits. An empty lane takes any frame.</summary>
-    public bool HasRoom(int bytes) => Bytes == 0 || Bytes + bytes <= limit;
+    public bool HasSpace(int bytes) => Bytes == 0 || Bytes + bytes <= limit;
 
     /// <summary>Copies a frame unless the lane is full.</summary>
     public bool TryAdd(ReadOnlySpan<byte> frame)
     {
-        if (!HasRoom(frame.Length))
+        if (!HasSpace(frame.Length))
         {
             return false;
         }
@@ -33,7 +33,7 @@ internal sealed class SendLane(int limit)
         if (_tail.Buffer is null || _tail.Buffer.Length - _tail.Length < frame.Length)
         {
             // Start small: a large chunk for each of a thousand peers would exhaust the shared pool.
-            int size = (int)Math.Clamp(Math.Max(4 * Bytes, 2 * _usual), FirstChunkBytes, LargestChunkBytes);
+            int size = (int)Math.Clamp(Math.Max(4 * Bytes, 2 * _usualBytes), FirstChunkBytes, LargestChunkBytes);
             PushTail();
             _tail = new SendChunk(BufferPool.Shared.Rent(Math.Max(size, frame.Length)), 0, 0);
         }
@@ -46,7 +46,7 @@ internal sealed class SendLane(int limit)
 
     public bool TryTake(out SendChunk chunk)
     {
-        _usual = Math.Max(Bytes, _usual - (_usual / 8));
+        _usualBytes = Math.Max(Bytes, _usualBytes - (_usualBytes / 8));
         if (!_full.TryDequeue(out chunk))
         {
             chunk = _tail;

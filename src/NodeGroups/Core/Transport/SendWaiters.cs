@@ -32,7 +32,7 @@ internal sealed class SendWaiters
         while (_waiters.TryPeek(out SendWaiter? first))
         {
             byte[] frame = first.Frame;
-            if (!first.Task.IsCompleted && !lane.HasRoom(frame.Length))
+            if (!first.Task.IsCompleted && !lane.HasSpace(frame.Length))
             {
                 return;
             }

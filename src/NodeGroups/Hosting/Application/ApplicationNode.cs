@@ -17,9 +17,9 @@ internal sealed class ApplicationNode
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource<bool> _hasStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HashSet<NodeSetup> _containers = [];
+    private readonly HashSet<NodeSetup> _setups = [];
     private readonly Dictionary<object, object> _parts = [];
-    private readonly LastHandOvers _handOvers = new();
+    private readonly ShutdownFlushes _flushes = new();
     private readonly ApplicationScopes _scopes = new();
 
     /// <summary>Holds back all handlers while only <see cref="StartCause.Send"/> has started the node.</summary>
@@ -40,12 +40,12 @@ internal sealed class ApplicationNode
     /// <summary>
     /// The error (port or data folder in use) that made a short-lived node replace the configured node; otherwise null.
     /// </summary>
-    private volatile ExceptionDispatchInfo? _displacement;
+    private volatile ExceptionDispatchInfo? _inUseError;
 
     public ApplicationNode(NodeSetup first)
     {
         _setup = first;
-        _containers.Add(first);
+        _setups.Add(first);
     }
 
     /// <summary>
@@ -123,27 +123,27 @@ internal sealed class ApplicationNode
     private bool HasHost => _host != HostState.None;
 
     /// <returns>False if shutdown has started.</returns>
-    public bool TryAddContainer(NodeSetup container)
+    public bool TryAddProvider(NodeSetup providerSetup)
     {
         lock (_lock)
         {
-            return !_hasEnded && _containers.Add(container);
+            return !_hasEnded && _setups.Add(providerSetup);
         }
     }
 
     /// <summary>
     /// Removes a service provider. Stops the node if that provider is the host's, or the last one without a host.
     /// </summary>
-    public Task RemoveContainerAsync(NodeSetup container)
+    public Task RemoveProviderAsync(NodeSetup providerSetup)
     {
         lock (_lock)
         {
-            _containers.Remove(container);
-            if (HasHost ? container != _setup : _containers.Count > 0)
+            _setups.Remove(providerSetup);
+            if (HasHost ? providerSetup != _setup : _setups.Count > 0)
             {
-                if (!_containers.Contains(_setup))
+                if (!_setups.Contains(_setup))
                 {
-                    _setup = _containers.FirstOrDefault() ?? _setup;
+                    _setup = _setups.FirstOrDefault() ?? _setup;
                 }
 
                 return Task.CompletedTask;
@@ -195,23 +195,23 @@ internal sealed class ApplicationNode
     }
 
     /// <summary>Starts the node unless it has started. After a failure, another call tries again.</summary>
-    /// <param name="container">The service provider that needs the node.</param>
+    /// <param name="providerSetup">The service provider that needs the node.</param>
     /// <param name="cause">The cause.</param>
     /// <param name="cancellationToken">
     /// Cancels waiting. It also cancels the startup if the cause is <see cref="StartCause.Host"/> or
     /// <see cref="StartCause.Call"/>.
     /// </param>
-    public async Task StartAsync(NodeSetup container, StartCause cause, CancellationToken cancellationToken)
+    public async Task StartAsync(NodeSetup providerSetup, StartCause cause, CancellationToken cancellationToken)
     {
         bool isApplication = cause is StartCause.Host or StartCause.Call;
         if (isApplication && !_hasEnded)
         {
-            ApplicationHandlers.Check(container.Services, container.Options);
+            ApplicationHandlers.Check(providerSetup.Services, providerSetup.Options);
         }
 
         if (cause == StartCause.Host)
         {
-            UseHost(container);
+            UseHost(providerSetup);
         }
 
         Task<Node> starting;
@@ -226,7 +226,7 @@ internal sealed class ApplicationNode
             ObjectDisposedException.ThrowIf(_hasEnded, typeof(NodeStarter));
             if (StateOf(_starting) is StartState.NotStarted or StartState.Failed)
             {
-                _setup = HasHost ? _setup : container;
+                _setup = HasHost ? _setup : providerSetup;
                 Volatile.Write(ref _created, null); // the node of a failed start has stopped
                 _starting = StartOnceAsync(cause, isApplication ? cancellationToken : CancellationToken.None);
             }
@@ -248,12 +248,12 @@ internal sealed class ApplicationNode
         Node node = await starting.WaitAsync(cancellationToken).ConfigureAwait(false);
         if (isApplication)
         {
-            _displacement?.Throw();
+            _inUseError?.Throw();
         }
 
         if (_serving.IsOpen)
         {
-            node.ShowReady();
+            node.CreateReadyFile();
         }
 
         if (isApplication)
@@ -262,7 +262,7 @@ internal sealed class ApplicationNode
         }
 
         // Without a host, the application's start ends here.
-        if (cause == StartCause.Call && container.Lifetime is null)
+        if (cause == StartCause.Call && providerSetup.Lifetime is null)
         {
             _scopes.Started.Open();
         }
@@ -278,7 +278,7 @@ internal sealed class ApplicationNode
         _scopes.Started.Open();
         if (Current is { HasStarted: true } node)
         {
-            node.ShowReady();
+            node.CreateReadyFile();
         }
     }
 
@@ -295,7 +295,7 @@ internal sealed class ApplicationNode
     {
         lock (_lock)
         {
-            _handOvers.Add(handOver);
+            _flushes.Add(handOver);
             UpdateExitWatch();
         }
     }
@@ -349,7 +349,7 @@ internal sealed class ApplicationNode
         catch (Exception exception)
             when (cause is StartCause.Send or StartCause.Cache && PredecessorWait.IsInUse(exception) && setup.Options.NamesOtherNodes)
         {
-            started = await StartForJobAsync(setup.Options, plan, ExceptionDispatchInfo.Capture(exception)).ConfigureAwait(false);
+            started = await StartShortLivedAsync(setup.Options, plan, ExceptionDispatchInfo.Capture(exception)).ConfigureAwait(false);
         }
 
         _hasStarted.TrySetResult(true);
@@ -363,14 +363,14 @@ internal sealed class ApplicationNode
     /// After so long, the other process is not a predecessor that is shutting down, but a running instance. That is
     /// normal for a short-lived program, and an error if the application later starts its host.
     /// </remarks>
-    private async Task<Node> StartForJobAsync(NodeOptions configured, StartPlan plan, ExceptionDispatchInfo inUse)
+    private async Task<Node> StartShortLivedAsync(NodeOptions configured, StartPlan plan, ExceptionDispatchInfo inUse)
     {
         try
         {
             // This gate never opens.
             plan = plan with { Created = node => OnCreated((Node)node, new HandlerGate()) };
-            Node started = await NodeStart.RunAsync(JobOptions.From(configured), plan, _ending.Token).ConfigureAwait(false);
-            _displacement = inUse;
+            Node started = await NodeStart.RunAsync(ShortLivedNodeOptions.From(configured), plan, _ending.Token).ConfigureAwait(false);
+            _inUseError = inUse;
             NodeLog.RunsAsJob(started.Context.Logger);
             return started;
         }
@@ -387,7 +387,7 @@ internal sealed class ApplicationNode
         lock (_lock)
         {
             node.Context.Dispatcher.Gate = gate;
-            node.Context.PublishQueued = hostTimeout => _handOvers.RunAsync(node, hostTimeout);
+            node.Context.PublishQueued = hostTimeout => _flushes.RunAsync(node, hostTimeout);
             _handlers = new ApplicationHandlers(node, _scopes);
             _handlers.Add(_setup.Services, _setup.Options);
             Volatile.Write(ref _created, node);
@@ -413,12 +413,12 @@ internal sealed class ApplicationNode
 
                 // Stop subscribers first: they may change a cache, whose invalidations need the node.
                 await _handlers!.StopAsync(hostTimeout).ConfigureAwait(false);
-                await _handOvers.RunAsync(node, hostTimeout).ConfigureAwait(false);
+                await _flushes.RunAsync(node, hostTimeout).ConfigureAwait(false);
                 await node.StopAsync(grace: null, hostTimeout).ConfigureAwait(false);
             }
             else
             {
-                await _handOvers.RunWithoutNodeAsync(_setup, hostTimeout).ConfigureAwait(false);
+                await _flushes.RunWithoutNodeAsync(_setup, hostTimeout).ConfigureAwait(false);
             }
         }
         finally
@@ -448,6 +448,6 @@ internal sealed class ApplicationNode
     private async Task ExitAsync()
     {
         await StopAsync(hostTimeout: CancellationToken.None).ConfigureAwait(false);
-        await _handOvers.WaitForLogAsync(_setup.Plan.Platform.Clock).ConfigureAwait(false);
+        await _flushes.WaitForLogAsync(_setup.Plan.Platform.Clock).ConfigureAwait(false);
     }
 }

@@ -52,7 +52,7 @@ internal sealed class NodeRegistration
         ApplicationNode shared;
         lock (_lock)
         {
-            if (_shared?.TryAddContainer(setup) != true)
+            if (_shared?.TryAddProvider(setup) != true)
             {
                 _shared = new ApplicationNode(setup);
             }

@@ -12,7 +12,7 @@ public sealed class NodeStarter : IAsyncDisposable, IDisposable
     {
         Shared = shared;
         Setup = setup;
-        Node = new ContainerNode(this);
+        Node = new NodeProxy(this);
     }
 
     /// <summary>Gets the node. You can read this property before the node has started.</summary>
@@ -49,11 +49,11 @@ public sealed class NodeStarter : IAsyncDisposable, IDisposable
     /// <summary>Shuts the node down, or cancels its startup. If the host's service provider also uses the node, the
     /// node keeps running.</summary>
     /// <returns>A task that completes when the node has stopped.</returns>
-    public async ValueTask DisposeAsync() => await Shared.RemoveContainerAsync(Setup).ConfigureAwait(false);
+    public async ValueTask DisposeAsync() => await Shared.RemoveProviderAsync(Setup).ConfigureAwait(false);
 
     /// <summary>Does the same as <see cref="DisposeAsync"/>, and blocks until it has finished.</summary>
     [SuppressMessage("Design", "CA1063", Justification = "Only a container is meant to call it.")]
-    void IDisposable.Dispose() => Shared.RemoveContainerAsync(Setup).GetAwaiter().GetResult();
+    void IDisposable.Dispose() => Shared.RemoveProviderAsync(Setup).GetAwaiter().GetResult();
 
     /// <inheritdoc cref="ApplicationNode.StartAsync"/>
     internal Task StartAsync(StartCause cause, CancellationToken cancellationToken) =>

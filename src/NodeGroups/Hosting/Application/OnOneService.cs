@@ -20,17 +20,17 @@ internal sealed class OnOneService(
     /// <summary>
     /// Completes when this service's <c>StopAsync</c> has stopped waiting, as at the host's shutdown timeout.
     /// </summary>
-    private readonly TaskCompletionSource _hostHurries = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _hostDeadline = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Gets whether all dependencies of the service seem to be registered.</summary>
     public required bool SeemsCreatable { get; init; }
 
     /// <summary>Gets the service's type if it is also registered for dependency injection; otherwise null.</summary>
-    public required Type? AlsoInContainer { get; init; }
+    public required Type? AlsoRegisteredType { get; init; }
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (AlsoInContainer is { } type && services.GetService<ILoggerFactory>() is { } loggers)
+        if (AlsoRegisteredType is { } type && services.GetService<ILoggerFactory>() is { } loggers)
         {
             OwnerLog.AlsoInContainer(loggers.CreateLogger(LogCategories.Groups), ExceptionText.NameOf(type), name);
         }
@@ -47,7 +47,7 @@ internal sealed class OnOneService(
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
-        _hostHurries.TrySetResult();
+        _hostDeadline.TrySetResult();
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
@@ -118,10 +118,10 @@ internal sealed class OnOneService(
     /// longer.</summary>
     private async Task StopInTimeAsync(IHostedService service, StepFailures steps)
     {
-        TimeProvider time = (_node as INodeParts)?.Context.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
+        TimeProvider time = (_node as INodeInternals)?.Context.Options.TimeProvider ?? ProcessPlatform.Instance.Clock;
         using CancellationTokenSource limit = new((options ?? new OwnerOptions()).HandOverTimeout, time);
         Task stopping = StopStepsAsync(service, limit.Token);
-        if (await Task.WhenAny(stopping, _hostHurries.Task).ConfigureAwait(false) != stopping)
+        if (await Task.WhenAny(stopping, _hostDeadline.Task).ConfigureAwait(false) != stopping)
         {
             // An exception from a cancellation callback counts as a failure to stop.
             await steps.RunAsync(limit.CancelAsync).ConfigureAwait(false);

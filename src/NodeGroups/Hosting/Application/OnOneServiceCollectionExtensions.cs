@@ -42,7 +42,7 @@ public static class OnOneServiceCollectionExtensions
             provider, name, options, static scope => ActivatorUtilities.CreateInstance<T>(scope))
         {
             SeemsCreatable = new ConstructorCheck(services, provider).CanCreate(typeof(T)),
-            AlsoInContainer = services.Any(static service => Provides(service, typeof(T))) ? typeof(T) : null,
+            AlsoRegisteredType = services.Any(static service => Provides(service, typeof(T))) ? typeof(T) : null,
         });
     }
 

@@ -74,13 +74,13 @@ public static class SharedConfigurationExtensions
         IServiceCollection registrations, IConfigurationRoot configuration, SharedSettingsProvider provider, SharedSections shared)
     {
         provider.Root = configuration;
-        TrialOptions.Register(registrations, provider);
+        ValidationOptionsBypass.Register(registrations, provider);
         registrations.AddHostedService(services =>
         {
             BoundOptions options = new(registrations, services);
             FlagCheck flags = new(registrations, services);
             return new SharedSettingsService(
-                services, shared, provider, () => new SettingTrial(provider, options, flags));
+                services, shared, provider, () => new SettingValidation(provider, options, flags));
         });
     }
 }

@@ -13,7 +13,7 @@ internal sealed class SharedSettingsService(
     IServiceProvider services,
     SharedSections sections,
     SharedSettingsProvider provider,
-    Func<SettingTrial> createTrial) : NodeLifecycleService(services, "AddSharedConfiguration"), IDisposable
+    Func<SettingValidation> createValidation) : NodeLifecycleService(services, "AddSharedConfiguration"), IDisposable
 {
     private readonly IHostEnvironment? _environment = services.GetService<IHostEnvironment>();
 
@@ -49,11 +49,11 @@ internal sealed class SharedSettingsService(
     private void Follow(NodeContext context, GroupValues all)
     {
         FallbackKeeper fallbacks = new(context, all, _environment?.ApplicationName ?? "");
-        SettingIntake intake = new(sections, provider, createTrial, all.Copy, fallbacks, context.Options.TimeProvider);
+        SettingApplier intake = new(sections, provider, createValidation, all.Copy, fallbacks, context.Options.TimeProvider);
         _watchers = [all.Copy.Watch(SharedConfiguration.Map.Name), all.Copy.Watch(SettingFallback.Map)];
         intake.CatchUp();
 
-        SettingFollower follower = new(intake, sections);
+        SettingWatcher follower = new(intake, sections);
         SettingMethods.Register(context, all.Copy.Report, follower);
         _following = Background.Run(() => follower.FollowAsync(_watchers, context.Loops, _ended.Token));
     }

@@ -14,7 +14,7 @@ namespace NodeGroups;
 /// </remarks>
 internal sealed class NodeVariables
 {
-    private const string Root = OptionsReader.Usual;
+    private const string Root = OptionsReader.DefaultSection;
 
     private static readonly (string Variable, string Option)[] s_security =
     [

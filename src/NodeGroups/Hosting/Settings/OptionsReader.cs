@@ -12,7 +12,7 @@ namespace NodeGroups;
 internal sealed class OptionsReader(NodeOptions options)
 {
     /// <summary>The name of the configuration section that the manual uses.</summary>
-    public const string Usual = "NodeGroups";
+    public const string DefaultSection = "NodeGroups";
 
     private const string StrategyPath = "GroupDefaults:Strategy";
 
@@ -92,10 +92,10 @@ internal sealed class OptionsReader(NodeOptions options)
     public static void Read(IConfiguration section, NodeOptions options)
     {
         OptionsReader reader = new(options);
-        if (section is not IConfigurationSection && section.GetSection(Usual).Exists())
+        if (section is not IConfigurationSection && section.GetSection(DefaultSection).Exists())
         {
-            reader._problems.Add($"AddNodeGroups received the whole configuration. Pass only the section {Usual}: "
-                + $"configuration.GetSection(\"{Usual}\").");
+            reader._problems.Add($"AddNodeGroups received the whole configuration. Pass only the section {DefaultSection}: "
+                + $"configuration.GetSection(\"{DefaultSection}\").");
         }
         else
         {

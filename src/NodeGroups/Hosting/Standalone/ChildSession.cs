@@ -17,7 +17,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
     : IDisposable
 {
     /// <summary>The error for a program that has the child's switch, but was not started by a parent node.</summary>
-    public const string NotAStart =
+    public const string NoParentError =
         "The parent sent no options that this version of NodeGroups can read. The argument "
         + $"{HostProgram.SpawnedSwitch} is only for programs that a parent node starts.";
 
@@ -113,8 +113,8 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
             return start;
         }
 
-        ErrorOutput.WriteLine(host.Error, $"error: {NotAStart}");
-        throw new HostStartException(NodeExitCode.StartRefused, NotAStart);
+        ErrorOutput.WriteLine(host.Error, $"error: {NoParentError}");
+        throw new HostStartException(NodeExitCode.StartRefused, NoParentError);
     }
 
     private async Task WatchParentAsync(LineReader reader)
@@ -134,7 +134,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
             }
         }
 
-        _grace ??= ParentWatch.EndLimit;
+        _grace ??= ParentWatch.ExitTimeout;
         Background.Cancel(_stop);
     }
 
@@ -167,7 +167,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
     {
         try
         {
-            output.Write(Encoding.UTF8.GetBytes($"\n{ChildMessage.Mark}{message}\n"));
+            output.Write(Encoding.UTF8.GetBytes($"\n{ChildMessage.Prefix}{message}\n"));
             output.Flush();
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)

@@ -54,7 +54,7 @@ internal static class HostArguments
     /// <summary>
     /// Returns the text to print for <c>--help</c> or <c>--create-key</c>; null if a node should run.
     /// </summary>
-    public static string? Answer(IReadOnlyList<string> args) =>
+    public static string? FindTextToPrint(IReadOnlyList<string> args) =>
         args.Any(static one => one is "--help" or "-h") ? Usage
         : args is [CreateKey] ? $"{ClusterSecurity.CreateKey()}{Environment.NewLine}"
         : null;

@@ -13,7 +13,7 @@ namespace NodeGroups.Processes;
 /// <param name="folder">The folder of its file; null if it is an argument.</param>
 internal sealed class HostConfig(byte[] text, string? folder)
 {
-    private const char Mark = '\ufeff';
+    private const char ByteOrderMark = '\ufeff';
     private const int ExcerptLength = 20;
 
     private static readonly JsonDocumentOptions s_json =
@@ -55,7 +55,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
 
     private static (string Json, string? Folder) ReadFile(string argument)
     {
-        string text = argument.TrimStart(Mark);
+        string text = argument.TrimStart(ByteOrderMark);
         bool isJson = text.TrimStart() switch
         {
             ['{' or '[', ..] => true,

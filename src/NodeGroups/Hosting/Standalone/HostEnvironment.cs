@@ -86,5 +86,5 @@ internal static class HostEnvironment
     }
 
     private static HostStartException Bad(string problem) =>
-        new(NodeExitCode.Usage, problem) { IsOfArguments = false };
+        new(NodeExitCode.Usage, problem) { IsArgumentError = false };
 }

@@ -26,7 +26,7 @@ internal sealed record HostPlan(
     /// Gets whether a person wrote the options, as opposed to a parent node. If so, an unknown name is a usage error,
     /// and strategies have no parameters.
     /// </summary>
-    public bool IsTyped { get; init; }
+    public bool IsFromUser { get; init; }
 
     /// <summary>Gets whether the end of standard input stops the node.</summary>
     public bool WatchesInput { get; init; }
@@ -66,7 +66,7 @@ internal sealed record HostPlan(
     /// <summary>Returns the options of a group.</summary>
     /// <exception cref="HostStartException">The strategy or the fan-out is unknown.</exception>
     public GroupOptions Read(GroupStart group) => Read(
-        IsTyped ? group.Options with { Parameters = ParametersOf(group.Options.Strategy) } : group.Options,
+        IsFromUser ? group.Options with { Parameters = ParametersOf(group.Options.Strategy) } : group.Options,
         $"The options of the group '{group.Name}' are not valid: ");
 
     /// <summary>Returns options by the names of their strategy and fan-out.</summary>
@@ -80,7 +80,7 @@ internal sealed record HostPlan(
         catch (CallRefusedException exception)
         {
             throw new HostStartException(
-                IsTyped ? NodeExitCode.Usage : NodeExitCode.StartRefused, $"{place}{exception.Message}", exception);
+                IsFromUser ? NodeExitCode.Usage : NodeExitCode.StartRefused, $"{place}{exception.Message}", exception);
         }
     }
 

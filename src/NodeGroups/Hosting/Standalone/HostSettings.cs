@@ -86,14 +86,14 @@ internal sealed partial class HostSettings
                 throw new HostStartException(
                     NodeExitCode.Usage, $"{place} {Get(given.Name).Rule}, not '{given.Text}'.", exception)
                 {
-                    IsOfArguments = place.StartsWith('-'),
+                    IsArgumentError = place.StartsWith('-'),
                 };
             }
         }
 
         return new HostPlan(_options, [.. _groups.DistinctBy(static one => one.Name)], _startAction, _startArgument)
         {
-            IsTyped = true,
+            IsFromUser = true,
             WatchesInput = _watchesInput,
         };
     }

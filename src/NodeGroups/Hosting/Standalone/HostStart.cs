@@ -47,7 +47,7 @@ internal static class HostStart
                 await JoinAsync(node, plan.Groups[i], options[i], cancellationToken).ConfigureAwait(false);
             }
 
-            node.ShowReady();
+            node.CreateReadyFile();
             return node;
         }
         catch (NodeOptionsException exception)
@@ -100,14 +100,14 @@ internal static class HostStart
             // Join the problems, because the last line must name the cause. The arguments were checked earlier.
             throw new HostStartException(NodeExitCode.Usage, string.Join(" ", exception.Problems), exception)
             {
-                IsOfArguments = false,
+                IsArgumentError = false,
             };
         }
         catch (TransportException exception)
         {
             throw new HostStartException(NodeExitCode.AddressUnavailable, exception.Message, exception)
             {
-                IsOfProgram = options.TransportFactory is not (null or TcpTransportFactory),
+                IsProgramError = options.TransportFactory is not (null or TcpTransportFactory),
             };
         }
         catch (DataFolderException exception)
@@ -134,7 +134,7 @@ internal static class HostStart
             throw new HostStartException(
                 NodeExitCode.StartActionFailed, ExceptionText.Describe(exception), exception)
             {
-                IsOfProgram = true,
+                IsProgramError = true,
             };
         }
 

@@ -9,8 +9,8 @@ internal sealed class HostStartException(int exitCode, string message, Exception
     /// <summary>
     /// Gets whether an argument is wrong, as opposed to a file or variable. If so, the usage is printed.
     /// </summary>
-    public bool IsOfArguments { get; init; } = exitCode == NodeExitCode.Usage;
+    public bool IsArgumentError { get; init; } = exitCode == NodeExitCode.Usage;
 
     /// <summary>Gets whether the program's own code threw the inner exception.</summary>
-    public bool IsOfProgram { get; init; }
+    public bool IsProgramError { get; init; }
 }

@@ -84,13 +84,13 @@ public static class NodeHost
     {
         if (!Console.IsInputRedirected)
         {
-            ErrorOutput.WriteLine(options.Error, $"error: {ChildSession.NotAStart}");
+            ErrorOutput.WriteLine(options.Error, $"error: {ChildSession.NoParentError}");
             return NodeExitCode.StartRefused;
         }
 
         ProcessGroup.Create();
         Stream output = Console.OpenStandardOutput();
-        Console.SetOut(new LateErrorWriter());
+        Console.SetOut(new LazyErrorWriter());
         ParentWatch parent = ParentWatch.Start(PrivateInput.Take(), endsGroup: true);
         using ChildSession session = new(parent.Stream, output, options, inherit: null);
         return await session.RunAsync(stop).ConfigureAwait(false);
@@ -107,7 +107,7 @@ public static class NodeHost
         ParentWatch? parent = null;
         try
         {
-            if (HostArguments.Answer(args) is { } answer)
+            if (HostArguments.FindTextToPrint(args) is { } answer)
             {
                 await output.WriteAsync(answer).ConfigureAwait(false);
                 return NodeExitCode.Success;
@@ -149,12 +149,12 @@ public static class NodeHost
         {
             // The error comes last and in one line, so that it stays visible in a terminal.
             string problem = exception.Message;
-            if (exception.IsOfArguments)
+            if (exception.IsArgumentError)
             {
                 ErrorOutput.WriteLine(error, HostArguments.ShortUsage);
             }
 
-            if (exception is { IsOfProgram: true, InnerException: { } cause })
+            if (exception is { IsProgramError: true, InnerException: { } cause })
             {
                 ErrorOutput.Write(error, cause);
             }

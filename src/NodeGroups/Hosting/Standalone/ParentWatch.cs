@@ -11,7 +11,7 @@ namespace NodeGroups.Processes;
 internal sealed class ParentWatch
 {
     /// <summary>How long this process may run after the end of its input.</summary>
-    public static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(4);
 
     private readonly InputBuffer _received = new();
     private readonly bool _endsGroup;
@@ -52,7 +52,7 @@ internal sealed class ParentWatch
 
         _received.End();
         using ManualResetEventSlim never = new();
-        never.Wait(EndLimit);
+        never.Wait(ExitTimeout);
         if (_endsGroup)
         {
             ProcessGroup.End();

@@ -10,17 +10,17 @@ namespace NodeGroups.Processes;
 internal sealed class StopSignals(CancellationTokenSource stop, bool endsAfterHandler) : IDisposable
 {
     /// <summary>Windows gives a process five seconds.</summary>
-    private static readonly TimeSpan s_handlerLimit = TimeSpan.FromSeconds(4.5);
+    private static readonly TimeSpan s_handlerTimeout = TimeSpan.FromSeconds(4.5);
 
     private readonly TaskCompletionSource _left = new();
     private readonly List<PosixSignalRegistration> _registrations = [];
-    private volatile bool _isHurried;
+    private volatile bool _hasShortDeadline;
 
     /// <summary>
     /// The time for a graceful shutdown. It is below the 10 seconds that service managers and containers usually allow,
     /// or below the 5 seconds that Windows allows a signal handler.
     /// </summary>
-    public TimeSpan Grace => TimeSpan.FromSeconds(_isHurried ? 4 : 8);
+    public TimeSpan Grace => TimeSpan.FromSeconds(_hasShortDeadline ? 4 : 8);
 
     /// <summary>Listens to the signals of this process.</summary>
     /// <param name="stop">Cancelled at the first signal.</param>
@@ -47,11 +47,11 @@ internal sealed class StopSignals(CancellationTokenSource stop, bool endsAfterHa
     /// </summary>
     public void Terminate(PosixSignalContext signal)
     {
-        _isHurried = endsAfterHandler;
+        _hasShortDeadline = endsAfterHandler;
         Interrupt(signal);
         if (endsAfterHandler)
         {
-            _left.Task.Wait(s_handlerLimit);
+            _left.Task.Wait(s_handlerTimeout);
         }
     }
 

@@ -9,7 +9,7 @@ namespace NodeGroups;
 
 /// <summary>The implementation of <see cref="IGroup"/>: an application's handle to a group, which forwards calls,
 /// messages and the other operations to the node's parts.</summary>
-internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesOnDispose) : IGroup, INodeParts
+internal sealed class Group(GroupRegistry groups, GroupState state, bool leavesOnDispose) : IGroup, INodeInternals
 {
     private readonly NodeContext _context = groups.Context;
     private readonly GroupCall _calls = new(groups.Context.Caller, state);

@@ -20,35 +20,35 @@ internal static class GroupHandOver
         NodeRuntime runtime = context.Runtime;
         Task valuesHanded = Task.WhenAll(
             groups.Select(group => values?.Find(group.Name)?.HandOverAsync(budget) ?? Task.CompletedTask));
-        Task<RumorId>[] receipts = [.. groups.Select(group => AwaitReceipts(runtime, group.Name, isFinal))];
+        Task<RumorId>[] acks = [.. groups.Select(group => AwaitAcksAsync(runtime, group.Name, isFinal))];
 
         // A publication is among the transfers only after the loop has processed it.
         runtime.CatchUp();
         HashSet<RumorId> awaited = [.. groups.SelectMany(static group => group.Transfers.Outgoing).Select(static one => one.Rumor)];
-        Task received = Task.WhenAll(receipts);
-        await received.WaitAsync(budget.Left(ShutdownStep.Receipts) ?? TimeSpan.Zero, budget.Time, CancellationToken.None)
+        Task received = Task.WhenAll(acks);
+        await received.WaitAsync(budget.TimeLeftFor(ShutdownStep.Acks) ?? TimeSpan.Zero, budget.Time, CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await received.WaitAsync(budget.Overtime, budget.Time, budget.HostTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await valuesHanded.ConfigureAwait(false);
-        foreach ((GroupState group, Task<RumorId> confirmed) in groups.Zip(receipts))
+        foreach ((GroupState group, Task<RumorId> acknowledged) in groups.Zip(acks))
         {
             foreach (TransferProgress abandoned in group.Transfers.Outgoing.Where(one => isFinal || awaited.Contains(one.Rumor)))
             {
                 NodeLog.PayloadGivenUp(context.Logger, abandoned);
             }
 
-            if (confirmed is { IsCompleted: false } or { IsCompletedSuccessfully: true, Result.Sequence: > 0 })
+            if (acknowledged is { IsCompleted: false } or { IsCompletedSuccessfully: true, Result.Sequence: > 0 })
             {
                 NodeLog.ReceiptsGivenUp(context.Logger, group.Name);
             }
         }
     }
 
-    private static Task<RumorId> AwaitReceipts(NodeRuntime runtime, GroupName group, bool isFinal)
+    private static Task<RumorId> AwaitAcksAsync(NodeRuntime runtime, GroupName group, bool isFinal)
     {
-        TaskCompletionSource<RumorId> confirmed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        runtime.Post(new AwaitReceipts(runtime.Publications.Add(confirmed), group) { IsFinal = isFinal });
-        return confirmed.Task;
+        TaskCompletionSource<RumorId> acknowledged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        runtime.Post(new AwaitAcks(runtime.Publications.Add(acknowledged), group) { IsFinal = isFinal });
+        return acknowledged.Task;
     }
 }

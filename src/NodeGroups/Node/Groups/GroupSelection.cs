@@ -45,7 +45,7 @@ public sealed class GroupSelection
         Member[] members = await SelectAsync(method, options, cancellationToken).ConfigureAwait(false);
         if (Context is { } context)
         {
-            context.Caller.Balancer.Draw(members, _group.Name, method.Name);
+            context.Caller.Balancer.Order(members, _group.Name, method.Name);
         }
         else
         {

@@ -8,7 +8,7 @@ namespace NodeGroups;
 /// if requested.</summary>
 internal sealed class GroupStop(NodeContext context, ChildTable children)
 {
-    private static readonly TimeSpan s_leaveLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_leaveTimeout = TimeSpan.FromSeconds(10);
 
     public async ValueTask<GroupReply<bool>> RunAsync(
         GroupView view, bool includeSelf, CancellationToken cancellationToken)
@@ -58,7 +58,7 @@ internal sealed class GroupStop(NodeContext context, ChildTable children)
     private async Task WaitUntilLeftAsync(MemberReply<bool>[] replies, CancellationToken cancellationToken)
     {
         NodeId[] leaving = [.. replies.Where(reply => reply.HasValue).Select(reply => reply.Member.Id)];
-        using CancellationTokenSource overdue = new(s_leaveLimit, context.Options.TimeProvider);
+        using CancellationTokenSource overdue = new(s_leaveTimeout, context.Options.TimeProvider);
         using CancellationTokenSource limit =
             CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, overdue.Token);
         try

@@ -177,7 +177,7 @@ internal sealed class FullCacheRules(Referee referee)
         }
     }
 
-    private static long BytesOf(TestHost host) => host.Get<CacheStarter>().Figures.Bytes;
+    private static long BytesOf(TestHost host) => host.Get<CacheStarter>().Statistics.Bytes;
 
     /// <summary>An instance that copies while a smaller one does drops what the smaller one has evicted so far. The rest
     /// of its copy then fills that room with older entries, which are valid.</summary>

@@ -63,7 +63,7 @@ internal sealed class FullRestart(SessionRun run)
         if (isKilled)
         {
             // The cache closes just before it saves.
-            await (_referee.Random.Next(2) == 0 ? _cluster.UntilAsync(() => !cache.Figures.IsServing) : DelayBrieflyAsync());
+            await (_referee.Random.Next(2) == 0 ? _cluster.UntilAsync(() => !cache.Statistics.IsServing) : DelayBrieflyAsync());
             await KillAtAStepAsync(host, stopping);
         }
 

@@ -40,7 +40,7 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
 
     private static IDistributedCache CacheOf(TestHost host) => host.Get<IDistributedCache>();
 
-    private static bool IsServing(TestHost host) => host.Get<CacheStarter>().Figures.IsServing;
+    private static bool IsServing(TestHost host) => host.Get<CacheStarter>().Statistics.IsServing;
 
     private static bool IsLeftBehind(TestHost host) => host.Get<CacheStarter>().Diagnostics.IsLeftBehind;
 
@@ -248,7 +248,7 @@ internal sealed class SessionScenario(TestCluster cluster, Referee referee, Sess
         await Task.WhenAll(hosts.Skip(staying).Select(cluster.StopAsync));
         await Task.WhenAll(hosts.Take(staying).Select(static host => host.Get<SessionClients>().StopAsync(default)));
         await cluster.DelayAsync(TimeSpan.FromMinutes(61));
-        foreach (CacheFigures left in hosts.Take(staying).Select(static host => host.Get<CacheStarter>().Figures))
+        foreach (CacheStatistics left in hosts.Take(staying).Select(static host => host.Get<CacheStarter>().Statistics))
         {
             if (left.Bytes != 0 || left.Writers > staying)
             {

@@ -113,7 +113,7 @@ internal static class FrameDecoders
                     ReadOnlyMemory<byte> rest = reader.Frames;
                     while (!rest.IsEmpty)
                     {
-                        InboundBatch.Cut(ref rest);
+                        InboundBatch.TakeFirst(ref rest);
                     }
                 }
 

@@ -29,12 +29,12 @@ internal static class HandshakeDecoders
 
     public static IReadOnlyList<Decoder> All { get; } =
     [
-        new("hello", [s_hello.Encode(), (s_hello with { IsQuestion = true, Host = "" }).Encode()], Accept)
+        new("hello", [s_hello.Encode(), (s_hello with { IsIdentityQuery = true, Host = "" }).Encode()], Accept)
         {
             Handled = s_handled,
             Seal = SealLength,
         },
-        new("accept", [(s_hello with { Kind = HandshakeKind.Accept, Dial = 0, IsQuestion = true }).Encode()], Dial)
+        new("accept", [(s_hello with { Kind = HandshakeKind.Accept, Dial = 0, IsIdentityQuery = true }).Encode()], Dial)
         {
             Handled = s_handled,
             Seal = SealLength,
@@ -61,14 +61,14 @@ internal static class HandshakeDecoders
     /// <summary>Reads what a node that dials sends, with the first byte apart, as a node with a key does.</summary>
     private static Func<bool> Accept(byte[] bytes)
     {
-        OpeningStream opening = new(new InputStream(bytes));
+        ProtocolSniffingStream opening = new(new InputStream(bytes));
         return () =>
         {
             Result.Of(opening.ReceiveFirstAsync(CancellationToken.None));
-            opening.Forget();
-            Task<Introduction> accepted = s_handshake.AcceptAsync(
+            opening.StopRecording();
+            Task<HandshakeResult> accepted = s_handshake.AcceptAsync(
                 new UpgradedStream(opening, PeerProof.None), IPAddress.Loopback, s_check, CancellationToken.None);
-            return !Result.Of(new ValueTask<Introduction>(accepted)).Peer.Id.IsNone;
+            return !Result.Of(new ValueTask<HandshakeResult>(accepted)).Peer.Id.IsNone;
         };
     }
 
@@ -78,9 +78,9 @@ internal static class HandshakeDecoders
         UpgradedStream stream = new(new InputStream(bytes), PeerProof.None);
         return () =>
         {
-            Task<Introduction> dialled = s_handshake.DialAsync(
-                stream, IPAddress.Loopback, new DialNumbers(5, 4), isQuestion: true, CancellationToken.None);
-            return !Result.Of(new ValueTask<Introduction>(dialled)).Peer.Id.IsNone;
+            Task<HandshakeResult> dialled = s_handshake.DialAsync(
+                stream, IPAddress.Loopback, new DialNumbers(5, 4), isIdentityQuery: true, CancellationToken.None);
+            return !Result.Of(new ValueTask<HandshakeResult>(dialled)).Peer.Id.IsNone;
         };
     }
 

@@ -65,11 +65,11 @@ internal static class PayloadDecoders
             LedgerMethods.Change.RequestFormat,
             [new LedgerChange("orders", s_entries) { Waiting = ["prices"] }],
             static change => change.Entries?.All(LedgerRules.IsValid)),
-        Of("ledger-answer", LedgerMethods.Change.ReplyFormat, [new LedgerAnswer(false, true, 7)]),
+        Of("ledger-answer", LedgerMethods.Change.ReplyFormat, [new LedgerReply(false, true, 7)]),
         Of(
             "ledger-question",
             LedgerMethods.Compare.RequestFormat,
-            [new LedgerQuestion("orders", [.. s_entries.Select(one => new LedgerMark(one.Key, one.Version, s_id))])]),
+            [new LedgerRequest("orders", [.. s_entries.Select(one => new LedgerVersion(one.Key, one.Version, s_id))])]),
         Of(
             "ledger-difference",
             LedgerMethods.Compare.ReplyFormat,

@@ -11,7 +11,7 @@ internal static class ProcessDecoders
 
     public static IReadOnlyList<Decoder> All { get; } =
     [
-        new("line", [Encoding.UTF8.GetBytes($"{ChildMessage.Mark}{ChildMessage.Greeting}\r\n")], OpenLine),
+        new("line", [Encoding.UTF8.GetBytes($"{ChildMessage.Prefix}{ChildMessage.Greeting}\r\n")], OpenLine),
         Of("child-start", ChildStartFormat.Instance, [CreateStart(), CreateFullStart()]) with
         {
             Factor = PayloadDecoders.JsonFactor,
@@ -38,7 +38,7 @@ internal static class ProcessDecoders
     {
         LineReader reader = new(new InputStream(bytes), OutputPump.LineBytesLimit);
         return () => Result.Of(reader.ReadAsync(CancellationToken.None)) is { } line
-            && line.StartsWith(ChildMessage.Mark, StringComparison.Ordinal);
+            && line.StartsWith(ChildMessage.Prefix, StringComparison.Ordinal);
     }
 
     private static ChildStart CreateStart() => new()

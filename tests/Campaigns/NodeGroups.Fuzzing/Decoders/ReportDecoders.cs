@@ -20,7 +20,7 @@ internal static class ReportDecoders
             ClusterMethods.Test.ReplyFormat,
             [new TestMessageResult(s_id, 3, false, [new(s_id, "n1", 2, s_time)], [new(s_id, "n2")])]),
         PayloadDecoders.Of("test-message", ClusterMethods.Arrived.RequestFormat, [new TestMessage(7, 0.5)]),
-        PayloadDecoders.Of("test-receipt", ClusterMethods.Confirmed.RequestFormat, [new TestReceipt(7, 2)]),
+        PayloadDecoders.Of("test-receipt", ClusterMethods.Acknowledged.RequestFormat, [new TestAck(7, 2)]),
         PayloadDecoders.Of(
             "forwarded-call",
             ForwardMethods.Call.RequestFormat,

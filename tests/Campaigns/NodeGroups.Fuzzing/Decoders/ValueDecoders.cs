@@ -23,7 +23,7 @@ internal static class ValueDecoders
         .. s_entries.Select(static entry => new EntryLine("orders", entry)),
         new ForgottenLine("orders", 5),
         new LineageLine("orders", 2, ValueLineage.FromWords([7, 9])),
-        new LaterLine("""{"later":true}"""),
+        new UnknownLine("""{"later":true}"""),
     ];
 
     public static IReadOnlyList<Decoder> All { get; } =
@@ -76,7 +76,7 @@ internal static class ValueDecoders
     private static bool ReadFile(byte[] bytes)
     {
         using InputFile file = new(bytes);
-        return FileScan.Run(file, CheckRewriting) is { DamagedLines: 0, CutBytes: 0 };
+        return FileScan.Run(file, CheckRewriting) is { DamagedLines: 0, TornBytes: 0 };
     }
 
     /// <summary>Requires that a switch would keep an entry as it was read.</summary>
@@ -99,7 +99,7 @@ internal static class ValueDecoders
         {
             if (bytes.AsSpan(line).Length > LineWriter.PrefixBytes)
             {
-                LineWriter.Seal(bytes.AsSpan(line));
+                LineWriter.WriteChecksum(bytes.AsSpan(line));
             }
         }
     }

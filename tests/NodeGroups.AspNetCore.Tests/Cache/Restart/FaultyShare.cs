@@ -102,5 +102,5 @@ internal sealed class PlatformWithShare(Platform host, ISharedDisk share) : Plat
 
     public override string DrawSecret(int digits) => host.DrawSecret(digits);
 
-    public override ProcessFigures ReadFigures() => host.ReadFigures();
+    public override ProcessStatistics ReadStatistics() => host.ReadStatistics();
 }

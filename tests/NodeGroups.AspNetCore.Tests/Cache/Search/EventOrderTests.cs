@@ -53,8 +53,8 @@ internal sealed class EventOrderTests
 
         cluster.Write(0, isRemoval: false);
 
-        Assert.That(cluster.FindLink(asker: 1, answerer: 0).Outcome?.Page?.IsLease, Is.False);
-        Assert.That(cluster.FindLink(asker: 2, answerer: 0).Outcome?.Page?.IsLease, Is.True);
+        Assert.That(cluster.FindLink(asker: 1, answerer: 0).Outcome?.Page?.GrantsLease, Is.False);
+        Assert.That(cluster.FindLink(asker: 2, answerer: 0).Outcome?.Page?.GrantsLease, Is.True);
     }
 
     [Test]

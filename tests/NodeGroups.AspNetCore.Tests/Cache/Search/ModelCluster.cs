@@ -137,7 +137,7 @@ internal sealed class ModelCluster
         for (int i = 0; i < pages; i++)
         {
             _keys.Add($"{i}");
-            Assert.That(Instances[instance].Machine.TryWrite($"{i}", new byte[pageBytes], s_sliding, PeerRoster.NoTicket, new WriteCaller(), Now));
+            Assert.That(Instances[instance].Machine.TryWrite($"{i}", new byte[pageBytes], s_sliding, PeerRoster.NoTicket, new WriteWaiter(), Now));
         }
 
         Instances[instance].Continue();
@@ -258,7 +258,7 @@ internal sealed class ModelCluster
 
     private void Tick()
     {
-        Now += CacheLimits.Tick;
+        Now += CacheLimits.TickInterval;
         foreach (ModelInstance instance in Instances.Where(static one => one.IsRunning))
         {
             instance.Tick();
@@ -266,7 +266,7 @@ internal sealed class ModelCluster
 
         foreach (ModelLink link in Links.Where(static link => link.Asker.IsReceiving))
         {
-            if (Now - link.Pull?.SentAt >= CacheLimits.Lease && !link.Asker.Pace.Explains(CacheLimits.Lease))
+            if (Now - link.Pull?.SentAt >= CacheLimits.LeaseDuration && !link.Asker.Lag.Explains(CacheLimits.LeaseDuration))
             {
                 link.Fail(CallResult.TimedOut);
             }

@@ -23,7 +23,7 @@ internal sealed class ModelHistory
     /// <summary>Returns whether a value is that of a write which had not returned before the owed one began.</summary>
     public bool Explains(byte[]? value, Write owed) => _writes.Exists(write => !(write.End < owed.Start) && write.Value?[0] == value?[0]);
 
-    internal sealed class Write(ModelHistory history, int start, byte[]? value) : IWriteCaller
+    internal sealed class Write(ModelHistory history, int start, byte[]? value) : IWriteWaiter
     {
         public int Start => start;
 
@@ -31,6 +31,6 @@ internal sealed class ModelHistory
 
         public int? End { get; private set; }
 
-        public void Release(WriteResult result) => End = result == WriteResult.Confirmed ? history.NextStep() : null;
+        public void Release(WriteResult result) => End = result == WriteResult.Acknowledged ? history.NextStep() : null;
     }
 }

@@ -6,7 +6,7 @@ namespace NodeGroups.AspNetCore.Tests;
 /// <summary>Drives a <see cref="CacheMachine"/> as <see cref="CacheReplica"/> does, but in the order that a search chooses.</summary>
 internal sealed class ModelInstance : ICacheHost
 {
-    private static readonly OwnPace s_slow = new(TimeSpan.FromMilliseconds(40), Spell: TimeSpan.FromSeconds(3));
+    private static readonly ProcessLag s_slow = new(TimeSpan.FromMilliseconds(40), Duration: TimeSpan.FromSeconds(3));
 
     private readonly ModelCluster _cluster;
 
@@ -62,7 +62,7 @@ internal sealed class ModelInstance : ICacheHost
 
     public GroupView View => _cluster.View;
 
-    public OwnPace Pace
+    public ProcessLag Lag
     {
         get
         {
@@ -72,7 +72,7 @@ internal sealed class ModelInstance : ICacheHost
             }
 
             TimeSpan delay = (end ?? Now) - start;
-            return new OwnPace(delay, Spell: delay, Calm: Now - (end ?? Now));
+            return new ProcessLag(delay, Duration: delay, TimeSinceLast: Now - (end ?? Now));
         }
     }
 
@@ -103,7 +103,7 @@ internal sealed class ModelInstance : ICacheHost
         if (kind == EventKind.Starve)
         {
             // A process remembers a delay that has only just ended, as Promptness does.
-            _starvation = _starvation is (var start, { } end) && Now - end < CacheLimits.Tick ? (start, null) : (Now, null);
+            _starvation = _starvation is (var start, { } end) && Now - end < CacheLimits.TickInterval ? (start, null) : (Now, null);
         }
         else if (kind == EventKind.Stop)
         {

@@ -23,7 +23,7 @@ internal sealed class ChannelEndTests
     [Test]
     public async Task Send_that_waits_for_room_should_return_false_at_an_abort()
     {
-        byte[] message = new byte[ChannelLimits.PacingBytes];
+        byte[] message = new byte[ChannelLimits.BackpressureBytes];
         using AwaitedLog log = new();
         await using MemoryCluster cluster = new();
         (Node node, INodeChannel channel) = await OpenAsync(cluster, new FakeTimeProvider(), log);
@@ -49,8 +49,8 @@ internal sealed class ChannelEndTests
         time.SkipTimers();
         Task closing = channel.DisposeAsync().AsTask();
 
-        await time.WhenTimerAsync(ChannelLimits.HandOver);
-        time.Advance(ChannelLimits.HandOver);
+        await time.WhenTimerAsync(ChannelLimits.CloseTimeout);
+        time.Advance(ChannelLimits.CloseTimeout);
 
         await closing.WaitAsync(cluster.Token);
     }

@@ -15,7 +15,7 @@ internal sealed class ChannelInboxTests
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(30));
 
         Assert.That(() => inbox.Receive(Batch(0)), Throws.InstanceOf<OutOfMemoryException>());
-        await inbox.WaitForTurnAsync(1, safety.Token);
+        await inbox.WaitForPredecessorAsync(1, safety.Token);
         inbox.Receive(Batch(1));
 
         Assert.That(receiver.Events, Is.EqualTo(["gap", "message 1"]));

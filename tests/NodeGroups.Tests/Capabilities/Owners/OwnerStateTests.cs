@@ -18,5 +18,5 @@ internal sealed class OwnerStateTests
     [Test]
     public void Times_should_be_limited_and_further_numbers_ignored() => Assert.That(
         OwnerState.Read([ulong.MaxValue, ulong.MaxValue, 7]),
-        Is.EqualTo(new OwnerState(OwnerTimes.Stable, OwnerTimes.Stable)));
+        Is.EqualTo(new OwnerState(OwnerTimes.StableDuration, OwnerTimes.StableDuration)));
 }

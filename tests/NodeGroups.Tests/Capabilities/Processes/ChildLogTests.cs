@@ -130,7 +130,7 @@ internal sealed class ChildLogTests
         foreach (string line in ChildLogFormat.Write(entry))
         {
             byte[] bytes = Encoding.UTF8.GetBytes(line);
-            Assert.That(bytes.Length + ChildMessage.Mark.Length + 2, Is.LessThan(OutputPump.LineBytesLimit));
+            Assert.That(bytes.Length + ChildMessage.Prefix.Length + 2, Is.LessThan(OutputPump.LineBytesLimit));
             Assert.That(ChildMessageFormat.Instance.FromLine(line), Is.Null, "An older parent must ignore the line.");
             Assert.That(reader.TryRead(Encoding.UTF8.GetString(bytes)));
         }

@@ -11,7 +11,7 @@ namespace NodeGroups.Tests.Processes;
 [Category("Slow")]
 internal sealed class ChildSessionTests
 {
-    private const string Ready = $"{ChildMessage.Mark}id=";
+    private const string Ready = $"{ChildMessage.Prefix}id=";
 
     private static ChildStart Start =>
         ScriptedLauncher.CreateStart(NodeId.Create(new DeterministicRandom(7)), ChildProof.Create());
@@ -154,7 +154,7 @@ internal sealed class ChildSessionTests
         {
             line = await output.ReadLineAsync(cancellationToken);
         }
-        while (line is "" or ChildMessage.Mark + ChildMessage.Greeting);
+        while (line is "" or ChildMessage.Prefix + ChildMessage.Greeting);
 
         Assert.That(line, Does.StartWith(Ready));
     }

@@ -55,10 +55,10 @@ internal sealed class ScriptedLauncher(Node child, bool proves) : INodeLauncher
             {
                 (Asked.IsCompleted ? _askedAgain : _asked).TrySetResult();
                 await (proves ? Task.CompletedTask : Task.Delay(Timeout.Infinite, cancellationToken));
-                return start.Proof.Answer;
+                return start.Proof.Response;
             }));
         string ready = ChildMessageFormat.Instance.ToLine(new ChildMessage { Id = child.Id, Address = child.Address });
-        await output.WriteAsync(Encoding.UTF8.GetBytes($"{ChildMessage.Mark}{ready}\n"));
+        await output.WriteAsync(Encoding.UTF8.GetBytes($"{ChildMessage.Prefix}{ready}\n"));
     }
 
     private sealed class Launched(Stream input, Pipe output, TaskCompletionSource<int> exited) : LaunchedNode

@@ -104,7 +104,7 @@ internal sealed class SpawnFailureTests
 
         static string WithAnotherAnswer(string line) =>
             ChildStartFormat.Instance.FromLine(line.TrimEnd('\n')) is { Proof: { } proof }
-                ? line.Replace(proof.Answer, ChildProof.Create().Answer, StringComparison.Ordinal)
+                ? line.Replace(proof.Response, ChildProof.Create().Response, StringComparison.Ordinal)
                 : line;
     }
 

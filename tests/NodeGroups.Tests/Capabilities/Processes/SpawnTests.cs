@@ -174,7 +174,7 @@ internal sealed class SpawnTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(seen, Does.Contain("--spawned"));
-            foreach (string secret in new[] { proof.Question, proof.Answer })
+            foreach (string secret in new[] { proof.Challenge, proof.Response })
             {
                 Assert.That(secret, Has.Length.EqualTo(ChildProof.Digits));
                 Assert.That(seen, Does.Not.Contain(secret));
@@ -193,15 +193,15 @@ internal sealed class SpawnTests
         Node child = await fixture.StartAsync("child");
         ChildProof proof = ChildProof.Create();
         ProcessMethods.RegisterProof(child.Context, ScriptedLauncher.CreateStart(parent.Id, proof));
-        string answer = await AskAsync(parent, proof.Question);
-        string again = await AskAsync(parent, proof.Question);
-        string wrong = ChildProof.Create().Question;
+        string answer = await AskAsync(parent, proof.Challenge);
+        string again = await AskAsync(parent, proof.Challenge);
+        string wrong = ChildProof.Create().Challenge;
         CallFailedException? other = Assert.ThrowsAsync<CallFailedException>(() => AskAsync(parent, wrong));
         CallFailedException? foreign =
-            Assert.ThrowsAsync<CallFailedException>(() => AskAsync(stranger, proof.Question));
+            Assert.ThrowsAsync<CallFailedException>(() => AskAsync(stranger, proof.Challenge));
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(proof.IsAnswer(answer));
+            Assert.That(proof.IsResponse(answer));
             Assert.That(again, Is.EqualTo(answer), "an answer may be lost");
             Assert.That(other!.Status, Is.EqualTo(ReplyStatus.Faulted));
             Assert.That(foreign!.Status, Is.EqualTo(ReplyStatus.Faulted));

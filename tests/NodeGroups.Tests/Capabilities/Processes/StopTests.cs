@@ -97,7 +97,7 @@ internal sealed class StopTests
         await using SpawnFixture fixture = new();
         Node parent = await fixture.StartAsync();
         NodeProcess child = await parent.SpawnAsync(SpawnFixture.Child(), fixture.Token);
-        ProcessMark mark = ProcessTree.Find(child.ProcessId)!.Value;
+        ProcessIdentity mark = ProcessTree.Find(child.ProcessId)!.Value;
         bool killed = ProcessTree.Kill(mark with { StartTicks = mark.StartTicks - 1 });
         using (Assert.EnterMultipleScope())
         {

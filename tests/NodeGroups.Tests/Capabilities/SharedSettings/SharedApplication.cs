@@ -40,7 +40,7 @@ internal sealed class SharedApplication : IAsyncDisposable
 
     public Limits Current => Services.GetRequiredService<IOptionsMonitor<Limits>>().CurrentValue;
 
-    public ValueReport Report => Copy.Report;
+    public ValueDiagnostics Report => Copy.Report;
 
     private ValueCopy Copy => ((Node)Services.GetRequiredService<NodeStarter>().Running).Values.All.Copy;
 

@@ -62,7 +62,7 @@ internal sealed class LedgerMergeTests
         node.Catalogue.Offer("test", static (_, _) => ValueTask.CompletedTask);
 
         await node.CallAsync(node.Address, LedgerMethods.Merge, ActivationBy(node), null, cluster.Token);
-        LedgerAnswer first = await node.CallAsync(node.Address, LedgerMethods.Change, ActivationBy(node), null, cluster.Token);
+        LedgerReply first = await node.CallAsync(node.Address, LedgerMethods.Change, ActivationBy(node), null, cluster.Token);
         GroupReply<bool> second = await orders.ActivateServiceAsync("test", default, cluster.Token);
 
         Assert.That((first.HasChanged, second.Results.Single()), Is.EqualTo((true, false)));
@@ -107,14 +107,14 @@ internal sealed class LedgerMergeTests
         SharedGroup shared = node.Ledgers.Get(GroupName.All);
         LedgerEntry activation = ActivationBy(node).Entries[0];
         await shared.ApplyAsync(activation, []);
-        Task<LedgerAnswer> removed = shared.ApplyAsync(activation with { Version = 2, Service = null }, []);
+        Task<LedgerReply> removed = shared.ApplyAsync(activation with { Version = 2, Service = null }, []);
         await removing.Task.WaitAsync(cluster.Token);
 
-        Task<LedgerAnswer> removedAgain = shared.ApplyAsync(activation with { Version = 3, Service = null }, []);
-        Task<LedgerAnswer> activated = shared.ApplyAsync(activation with { Version = 4 }, []);
+        Task<LedgerReply> removedAgain = shared.ApplyAsync(activation with { Version = 3, Service = null }, []);
+        Task<LedgerReply> activated = shared.ApplyAsync(activation with { Version = 4 }, []);
         release.SetResult();
 
-        LedgerAnswer[] answers = await Task.WhenAll(removed, removedAgain, activated);
+        LedgerReply[] answers = await Task.WhenAll(removed, removedAgain, activated);
         Assert.That(answers.Select(static answer => answer.HasChanged), Is.EqualTo([true, false, true]));
     }
 

@@ -78,12 +78,12 @@ internal sealed class ValueLineageTests
     [Test]
     public void Gossip_should_bring_no_value_whose_removal_may_be_forgotten()
     {
-        ValueCopy copy = new(GroupName.All, store: null, new ValueReport(NullLogger.Instance, TimeProvider.System));
+        ValueCopy copy = new(GroupName.All, store: null, new ValueDiagnostics(NullLogger.Instance, TimeProvider.System));
         copy.Merge([Entry("handed", 1)]);
         copy.MergeGossip([Entry("early", 2), Entry("new", 9)]);
 
         copy.AdmitStored(5, s_first);
-        copy.Forget(5);
+        copy.RaisePrunedStamp(5);
         copy.MergeGossip([Entry("late", 3), Entry("handed", 4)]);
 
         Assert.That(copy.ReadMap("m").Select(static entry => entry.Stamp), Is.EqualTo((ulong[])[4, 9]));

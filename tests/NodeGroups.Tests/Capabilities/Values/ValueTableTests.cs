@@ -87,11 +87,11 @@ internal sealed class ValueTableTests
     public void Table_should_keep_the_newest_marks_and_write_above_the_dropped_ones()
     {
         ValueTable table =
-            TableOf(Enumerable.Range(1, ValueLimits.Marks + 2).Select(i => Entry($"k{i}", (ulong)i, null)));
+            TableOf(Enumerable.Range(1, ValueLimits.Tombstones + 2).Select(i => Entry($"k{i}", (ulong)i, null)));
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That((table.Count, table.Forgotten), Is.EqualTo((ValueLimits.Marks, 2UL)));
+            Assert.That((table.Count, table.PrunedStamp), Is.EqualTo((ValueLimits.Tombstones, 2UL)));
             Assert.That(table.Find(new EntryKey("m", "k3")), Is.Not.Null);
             Assert.That(table.Merge(Entry("k1", 1, null)), Is.EqualTo(MergeResult.Outdated));
             Assert.That(table.NextStamp(new EntryKey("m", "k2"), DateTimeOffset.UnixEpoch), Is.EqualTo(3));

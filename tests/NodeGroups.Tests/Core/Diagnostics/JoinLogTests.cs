@@ -92,7 +92,7 @@ internal sealed class JoinLogTests
     public async Task Seed_that_is_the_node_itself_should_be_no_trouble()
     {
         using FakeLoggers loggers = new();
-        await using DeafTransport transport = new() { Problem = _ => IInspectableTransport.IsThisNode };
+        await using DeafTransport transport = new() { Problem = _ => IInspectableTransport.OwnAddressProblem };
         NoticeLog log = new(loggers.CreateLogger("node"), new(transport), _time, () => 1, new(_time, default));
         Attempt(log, "localhost:1");
         Assert.That(loggers.Lines.GetSnapshot().Single().Level, Is.EqualTo(LogLevel.Debug));

@@ -174,7 +174,7 @@ public sealed class MemberHistoryTests
 
         Record(ProtocolNoticeKind.MemberRefuted, second);
         Assert.That(_history.Losses, Is.Empty);
-        Assert.That(_history.SinceOf(second.Id), Is.EqualTo(TimeSpan.Zero));
+        Assert.That(_history.TimeInStatusOf(second.Id), Is.EqualTo(TimeSpan.Zero));
     }
 
     [Test]

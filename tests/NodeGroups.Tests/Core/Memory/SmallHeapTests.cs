@@ -28,7 +28,7 @@ internal sealed class SmallHeapTests
 
         long?[] shares =
         [
-            budget.Retention, budget.LargeMessages, budget.WaitingCalls, budget.WaitingFrames, budget.WaitingCallFrames,
+            budget.Retention, budget.LargeMessages, budget.HandlerQueue, budget.WaitingFrames, budget.WaitingCallFrames,
         ];
         Assert.That(shares, Is.All.Null);
         Assert.That(HeapBudget.Fit(options.Transport, heap), Is.SameAs(options.Transport));
@@ -164,7 +164,7 @@ internal sealed class SmallHeapTests
     public void Caller_should_let_the_loop_catch_up_with_large_arguments(string method, int bytes, int expected)
     {
         int catchUps = 0;
-        PostedArguments arguments = new(limit: 10 * bytes, () => catchUps++);
+        ArgumentBackpressure arguments = new(limit: 10 * bytes, () => catchUps++);
 
         for (int i = 0; i < 100; i++)
         {

@@ -7,7 +7,7 @@ namespace NodeGroups.Tests.Runtime;
 internal sealed class ShutdownBudgetTests
 {
     [TestCase(ShutdownStep.Values, 1.5)]
-    [TestCase(ShutdownStep.Receipts, 4)]
+    [TestCase(ShutdownStep.Acks, 4)]
     [TestCase(ShutdownStep.Handlers, 2)]
     [TestCase(ShutdownStep.Services, 1)]
     [TestCase(ShutdownStep.Children, null)]
@@ -16,7 +16,7 @@ internal sealed class ShutdownBudgetTests
     [TestCase(ShutdownStep.Receiver, 1)]
     public void Part_should_have_its_usual_time_when_there_is_no_grace(object part, double? seconds) =>
         Assert.That(
-            new ShutdownBudget(null, hasChildren: true, new FakeTimeProvider()).Left((ShutdownStep)part)?.TotalSeconds,
+            new ShutdownBudget(null, hasChildren: true, new FakeTimeProvider()).TimeLeftFor((ShutdownStep)part)?.TotalSeconds,
             Is.EqualTo(seconds));
 
     [TestCase(false, new[] { 3, 0, 4, 0.5, 0, 0.5, 1, 0.5 })]
@@ -30,7 +30,7 @@ internal sealed class ShutdownBudgetTests
         List<double> given = [];
         foreach (ShutdownStep part in Enum.GetValues<ShutdownStep>().Except([ShutdownStep.OwnedWork, ShutdownStep.Cache]))
         {
-            TimeSpan left = budget.Left(part)!.Value;
+            TimeSpan left = budget.TimeLeftFor(part)!.Value;
             given.Add(Math.Round(left.TotalSeconds, 3));
             time.Advance(left);
         }
@@ -45,7 +45,7 @@ internal sealed class ShutdownBudgetTests
         FakeTimeProvider time = new();
         ShutdownBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
         time.Advance(TimeSpan.FromSeconds(11));
-        Assert.That(Enum.GetValues<ShutdownStep>().Select(budget.Left), Is.All.EqualTo(TimeSpan.Zero));
+        Assert.That(Enum.GetValues<ShutdownStep>().Select(budget.TimeLeftFor), Is.All.EqualTo(TimeSpan.Zero));
     }
 
     [Test]
@@ -53,13 +53,13 @@ internal sealed class ShutdownBudgetTests
     {
         FakeTimeProvider time = new();
         ShutdownBudget budget = new(TimeSpan.FromSeconds(10), hasChildren: false, time);
-        Assert.That(budget.Left(ShutdownStep.OwnedWork), Is.EqualTo(TimeSpan.FromSeconds(5)));
+        Assert.That(budget.TimeLeftFor(ShutdownStep.OwnedWork), Is.EqualTo(TimeSpan.FromSeconds(5)));
 
         time.Advance(TimeSpan.FromSeconds(2));
         budget.DivideRest(hasChildren: true);
 
-        Assert.That(budget.Left(ShutdownStep.Cache), Is.EqualTo(TimeSpan.FromSeconds(4)));
-        Assert.That(budget.Left(ShutdownStep.Receipts), Is.EqualTo(TimeSpan.FromSeconds(0.8)));
+        Assert.That(budget.TimeLeftFor(ShutdownStep.Cache), Is.EqualTo(TimeSpan.FromSeconds(4)));
+        Assert.That(budget.TimeLeftFor(ShutdownStep.Acks), Is.EqualTo(TimeSpan.FromSeconds(0.8)));
     }
 
     [TestCase(true, 7)]
@@ -69,9 +69,9 @@ internal sealed class ShutdownBudgetTests
         FakeTimeProvider time = new();
         DateTimeOffset start = time.GetUtcNow();
         ShutdownBudget budget = new(null, hasChildren: false, time);
-        foreach (ShutdownStep part in Enum.GetValues<ShutdownStep>().Where(part => part != ShutdownStep.Receipts || !doMembersConfirm))
+        foreach (ShutdownStep part in Enum.GetValues<ShutdownStep>().Where(part => part != ShutdownStep.Acks || !doMembersConfirm))
         {
-            time.Advance(budget.Left(part) ?? TimeSpan.Zero);
+            time.Advance(budget.TimeLeftFor(part) ?? TimeSpan.Zero);
         }
 
         Assert.That(time.GetUtcNow() - start, Is.EqualTo(TimeSpan.FromSeconds(seconds)));

@@ -78,8 +78,8 @@ internal sealed class MailboxTests
             turns++;
             seen.AddRange(items.AsSpan(start, count));
         }, Fail);
-        mailbox.Post(1, ReadTime.AtFlush);
-        mailbox.Post(2, ReadTime.AtFlush);
+        mailbox.Post(1, ReadScheduling.AtFlush);
+        mailbox.Post(2, ReadScheduling.AtFlush);
         int before = turns;
         mailbox.Flush();
         mailbox.Flush();
@@ -104,7 +104,7 @@ internal sealed class MailboxTests
         }, Fail);
         for (int item = 0; item < 10; item++)
         {
-            await mailbox.PostAsync(item, CancellationToken.None, ReadTime.AtFlush)
+            await mailbox.PostAsync(item, CancellationToken.None, ReadScheduling.AtFlush)
                 .AsTask().WaitAsync(TimeSpan.FromSeconds(30));
         }
 
@@ -121,7 +121,7 @@ internal sealed class MailboxTests
         Thread thread = new(() =>
         {
             poster = Environment.CurrentManagedThreadId;
-            mailbox.Post(1, ReadTime.Soon);
+            mailbox.Post(1, ReadScheduling.Soon);
         });
         thread.Start();
         thread.Join();
@@ -148,13 +148,13 @@ internal sealed class MailboxTests
     public async Task Mailbox_should_serve_posters_that_wait_when_the_thread_pool_has_no_thread_for_it()
     {
         Mailbox<TaskCompletionSource?> mailbox = new(1024, Read, Fail, static _ => { });
-        mailbox.Post(null, ReadTime.Soon);
+        mailbox.Post(null, ReadScheduling.Soon);
 
         await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() =>
         {
             for (int i = 0; i < 1000; i++)
             {
-                mailbox.Post(null, ReadTime.Soon);
+                mailbox.Post(null, ReadScheduling.Soon);
             }
 
             TaskCompletionSource done = new();
@@ -229,7 +229,7 @@ internal sealed class MailboxTests
             new(Items, (_, _, count) => read += count, static _ => { }, _ => throw NoMemory.Create());
         for (int i = 1; i < Items; i++)
         {
-            mailbox.Post(i, ReadTime.Soon);
+            mailbox.Post(i, ReadScheduling.Soon);
         }
 
         mailbox.Post(Items);

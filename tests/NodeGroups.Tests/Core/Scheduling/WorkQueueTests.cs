@@ -132,7 +132,7 @@ internal sealed class WorkQueueTests
             {
                 if (item == 0)
                 {
-                    Volatile.Write(ref left, queue!.Gathers ? 1 : 0);
+                    Volatile.Write(ref left, queue!.CanDeferCommands ? 1 : 0);
                 }
                 else
                 {
@@ -153,7 +153,7 @@ internal sealed class WorkQueueTests
         queue.Start();
 
         Assert.That(await seen.Task.WaitAsync(s_limit), Is.True);
-        Assert.That(queue.Gathers, Is.False, "outside an item nothing may be left behind");
+        Assert.That(queue.CanDeferCommands, Is.False, "outside an item nothing may be left behind");
     }
 
     [Test]
@@ -174,10 +174,10 @@ internal sealed class WorkQueueTests
                     return;
                 }
 
-                bool before = queue!.Gathers;
+                bool before = queue!.CanDeferCommands;
                 clock.Advance(s_blockedTime);
                 other.Wait(s_limit);
-                seen.SetResult((before, queue.Gathers));
+                seen.SetResult((before, queue.CanDeferCommands));
             },
             Nothing);
 

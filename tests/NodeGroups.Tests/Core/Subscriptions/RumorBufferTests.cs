@@ -16,7 +16,7 @@ internal sealed class RumorBufferTests
 
         RumorRun run = new(s_first, 3, new byte[] { 1, 0, 50, 1, 0, 60, 1, 0, 70 });
         int dropped = Add(buffer, new BufferedRun(run));
-        buffer.TryTake(room: null, out BufferedRumor oldest);
+        buffer.TryTake(scratch: null, out BufferedRumor oldest);
 
         Assert.That((dropped, oldest.Id.Sequence, oldest.Payload.Span[0], buffer.Bytes), Is.EqualTo((1, 6, 60, 1)));
     }
@@ -29,7 +29,7 @@ internal sealed class RumorBufferTests
         Add(buffer, new BufferedRun(new RumorRun(s_first, 1, frame)));
         frame[2] = 60;
 
-        buffer.TryTake(room: null, out BufferedRumor kept);
+        buffer.TryTake(scratch: null, out BufferedRumor kept);
         Add(buffer, new BufferedRun(new RumorRun(s_first, 1, frame)));
 
         Assert.That(kept.Payload.Span[0], Is.EqualTo(50));
@@ -122,7 +122,7 @@ internal sealed class RumorBufferTests
                 expected.Enqueue(sequence + 1);
                 for (int reads = random.Next(5); reads > 0 && expected.TryDequeue(out ulong next); reads--)
                 {
-                    buffer.TryTake(room: null, out BufferedRumor rumor);
+                    buffer.TryTake(scratch: null, out BufferedRumor rumor);
                     Assert.That((rumor.Id.Sequence, rumor.Payload.Span[0]), Is.EqualTo((next, (byte)next)));
                 }
 

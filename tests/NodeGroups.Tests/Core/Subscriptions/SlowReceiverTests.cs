@@ -99,7 +99,7 @@ public sealed class SlowReceiverTests
         await using ISubscription<int> subscription = group.Subscribe(Numbers, Hundred);
         RumorMessage rumor = new(
             group.Name, node.Id, Sequence: 1, Hops: 1, RumorKind.Message, Numbers.Name, Numbers.Format.Write(1));
-        for (int i = 0; i < 100 + Subscription.UnderwayLimit; i++)
+        for (int i = 0; i < 100 + Subscription.InFlightLimit; i++)
         {
             node.Context.Subscriptions.Deliver(rumor);
         }

@@ -25,7 +25,7 @@ internal sealed class HandshakeGuardTests
     public async Task Peer_without_a_host_should_get_the_address_of_its_connection(
         string host, string remote, string address)
     {
-        Introduction result = await AcceptAsync((_hello with { Host = host }).Encode(), remote: remote);
+        HandshakeResult result = await AcceptAsync((_hello with { Host = host }).Encode(), remote: remote);
 
         Assert.That($"{result.Peer.Address}", Is.EqualTo(address));
     }
@@ -62,7 +62,7 @@ internal sealed class HandshakeGuardTests
     [Test]
     public async Task Certificate_should_serve_only_the_node_that_it_was_issued_to()
     {
-        Introduction own = await AcceptAsync(_hello.Encode(), new PeerProof { Id = IdOf(2) });
+        HandshakeResult own = await AcceptAsync(_hello.Encode(), new PeerProof { Id = IdOf(2) });
 
         Assert.That(own.Peer.Id, Is.EqualTo(IdOf(2)));
         Assert.That(
@@ -74,20 +74,20 @@ internal sealed class HandshakeGuardTests
     public async Task Dial_should_be_a_question_only_if_both_sides_take_it_for_one(
         [Values] bool asks, [Values] bool answers)
     {
-        HandshakeMessage accept = _hello with { Kind = HandshakeKind.Accept, IsQuestion = answers };
-        using MemoryStream stream = Holding([.. (_hello with { IsQuestion = asks }).Encode(), .. accept.Encode()]);
+        HandshakeMessage accept = _hello with { Kind = HandshakeKind.Accept, IsIdentityQuery = answers };
+        using MemoryStream stream = Holding([.. (_hello with { IsIdentityQuery = asks }).Encode(), .. accept.Encode()]);
 
         // The node's own hello, which has the same length, overwrites the first message.
-        Introduction result = await Create().DialAsync(
+        HandshakeResult result = await Create().DialAsync(
             new UpgradedStream(stream, PeerProof.None), IPAddress.Loopback, default, asks, default);
 
-        Assert.That((result.IsQuestion, result.IsProven), Is.EqualTo((asks && answers, true)));
+        Assert.That((result.IsIdentityQuery, result.IsProven), Is.EqualTo((asks && answers, true)));
     }
 
     [Test]
     public void Body_that_is_cut_or_too_long_should_not_be_read()
     {
-        byte[] body = (_hello with { Dial = 5, IsQuestion = true }).Encode()[HandshakeMessage.HeaderSize..];
+        byte[] body = (_hello with { Dial = 5, IsIdentityQuery = true }).Encode()[HandshakeMessage.HeaderSize..];
 
         Assert.That(_hello.WithBody(body), Is.Not.Null);
         Assert.That(
@@ -168,7 +168,7 @@ internal sealed class HandshakeGuardTests
         return stream;
     }
 
-    private static async Task<Introduction> AcceptAsync(
+    private static async Task<HandshakeResult> AcceptAsync(
         byte[] hello, PeerProof? proof = null, string remote = "10.0.0.2")
     {
         using MemoryStream stream = Holding(hello);

@@ -28,7 +28,7 @@ internal sealed class HandshakeMessageTests
             body[plain.Length + (4 * i)] = 2;
         }
 
-        Assert.That(hello.WithBody(body)?.IsQuestion, Is.True);
+        Assert.That(hello.WithBody(body)?.IsIdentityQuery, Is.True);
         long before = GC.GetAllocatedBytesForCurrentThread();
         hello.WithBody(body);
         Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.LessThan(1024));

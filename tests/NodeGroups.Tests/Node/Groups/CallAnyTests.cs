@@ -124,17 +124,17 @@ internal sealed class CallAnyTests
 
         public bool IsCongested(NodeAddress target) => false;
 
-        public ValueTask PaceAsync(NodeAddress target, CancellationToken cancellationToken) => default;
+        public ValueTask ThrottleAsync(NodeAddress target, CancellationToken cancellationToken) => default;
 
-        public void Post(NodeCommand command, ReadTime time = ReadTime.Now)
+        public void Post(NodeCommand command, ReadScheduling time = ReadScheduling.Now)
         {
         }
 
-        public void Post(ILoopInput input, ReadTime time)
+        public void Post(ILoopInput input, ReadScheduling time)
         {
         }
 
-        public ValueTask PostAsync(ILoopInput input, ReadTime time, CancellationToken cancellationToken)
+        public ValueTask PostAsync(ILoopInput input, ReadScheduling time, CancellationToken cancellationToken)
         {
             answer((CallWaiter)input);
             return ValueTask.CompletedTask;

@@ -33,8 +33,8 @@ internal static class ChildSignal
         }
 
         byte[] mask = new byte[StructureBytes];
-        const int Place = Signal - 1;
-        if (SystemCalls.SetMask(SystemCalls.Unblock, null, mask) == 0 && (mask[Place / 8] & (1 << (Place % 8))) != 0)
+        const int BitIndex = Signal - 1;
+        if (SystemCalls.SetMask(SystemCalls.Unblock, null, mask) == 0 && (mask[BitIndex / 8] & (1 << (BitIndex % 8))) != 0)
         {
             // All threads block the signal. One thread that receives it is enough.
             new Thread(ReceiveHere) { IsBackground = true, Name = "NodeGroups child signal" }.Start();

@@ -9,7 +9,7 @@ namespace NodeGroups.Processes;
 internal static class HostFile
 {
     /// <summary>The name of the stand-alone host, without extension.</summary>
-    public const string ReadyMade = "nodegroups-node";
+    public const string StandaloneHost = "nodegroups-node";
 
     private const string Runtime = "dotnet";
     private const string RuntimeRoot = "DOTNET_ROOT";
@@ -84,7 +84,7 @@ internal static class HostFile
             return IsRuntime(self) ? (self, Path.GetFullPath(Environment.GetCommandLineArgs()[0])) : (self, null);
         }
 
-        string beside = Path.Combine(AppContext.BaseDirectory, ReadyMade);
+        string beside = Path.Combine(AppContext.BaseDirectory, StandaloneHost);
         foreach (string file in (string[])[beside, $"{beside}.exe", $"{beside}.dll"])
         {
             if (File.Exists(file))

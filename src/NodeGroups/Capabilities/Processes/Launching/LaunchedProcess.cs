@@ -8,7 +8,7 @@ internal sealed class LaunchedProcess : LaunchedNode
 {
     private readonly Process _process;
     private readonly LaunchGuard? _guard;
-    private IReadOnlyList<ProcessMark> _descendants = [];
+    private IReadOnlyList<ProcessIdentity> _descendants = [];
 
     public LaunchedProcess(Process process)
     {
@@ -50,7 +50,7 @@ internal sealed class LaunchedProcess : LaunchedNode
 
             // Process.Kill suspends a process first, and reads all processes of the machine before it kills it. If this
             // process ended meanwhile, the child would stay suspended.
-            IReadOnlyList<ProcessMark> descendants = ProcessTree.Descendants(ProcessId);
+            IReadOnlyList<ProcessIdentity> descendants = ProcessTree.Descendants(ProcessId);
             ProcessGroup.Kill(ProcessId);
             Kill(descendants);
         }
@@ -79,9 +79,9 @@ internal sealed class LaunchedProcess : LaunchedNode
     /// <summary>Kills the recorded processes that have outlived the child.</summary>
     public void KillDescendants() => Kill(_descendants);
 
-    private static void Kill(IReadOnlyList<ProcessMark> processes)
+    private static void Kill(IReadOnlyList<ProcessIdentity> processes)
     {
-        foreach (ProcessMark process in processes)
+        foreach (ProcessIdentity process in processes)
         {
             ProcessTree.Kill(process);
         }
@@ -91,7 +91,7 @@ internal sealed class LaunchedProcess : LaunchedNode
     {
         await _process.WaitForExitAsync().ConfigureAwait(false);
         _guard?.Dispose();
-        ProcessGroup.EndRest(ProcessId);
+        ProcessGroup.KillRemaining(ProcessId);
         return _process.ExitCode;
     }
 }

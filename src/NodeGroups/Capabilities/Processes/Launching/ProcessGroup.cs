@@ -27,7 +27,7 @@ internal static class ProcessGroup
     }
 
     /// <summary>Kills the processes that remain in the group of an exited child.</summary>
-    public static void EndRest(int child)
+    public static void KillRemaining(int child)
     {
         // The system does not reuse an id while its group exists. So if a process has this id, the group is gone.
         if (!OperatingSystem.IsWindows() && SystemCalls.GetGroup(child) < 0)

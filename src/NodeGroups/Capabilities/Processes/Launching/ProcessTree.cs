@@ -12,9 +12,9 @@ internal static class ProcessTree
     private const int FieldsBetweenStateAndStart = 19;
 
     /// <summary>Returns the descendants of a process, the nearest first.</summary>
-    public static IReadOnlyList<ProcessMark> Descendants(int id)
+    public static IReadOnlyList<ProcessIdentity> Descendants(int id)
     {
-        List<ProcessMark> found = [];
+        List<ProcessIdentity> found = [];
         if (!OperatingSystem.IsLinux())
         {
             return found;
@@ -25,9 +25,9 @@ internal static class ProcessTree
         {
             foreach (int child in Children(parent))
             {
-                if (Find(child) is { } mark)
+                if (Find(child) is { } identity)
                 {
-                    found.Add(mark);
+                    found.Add(identity);
                     open.Enqueue(child);
                 }
             }
@@ -37,29 +37,29 @@ internal static class ProcessTree
     }
 
     /// <summary>Returns the process with this id; null if there is none.</summary>
-    public static ProcessMark? Find(int id)
+    public static ProcessIdentity? Find(int id)
     {
         // "pid (name) state ppid ...": the name may hold anything, so the fields are counted behind its last bracket.
         string? text = Read($"/proc/{id}/stat");
         string[] fields = Split(text?[(text.LastIndexOf(')') + 1)..]);
         return fields.Length > FieldsBetweenStateAndStart && fields[0] is not ("Z" or "X")
             && ulong.TryParse(fields[FieldsBetweenStateAndStart], CultureInfo.InvariantCulture, out ulong ticks)
-                ? new ProcessMark(id, ticks)
+                ? new ProcessIdentity(id, ticks)
                 : null;
     }
 
     /// <summary>Kills a process, unless its id has been reused.</summary>
     /// <returns>Whether it was killed.</returns>
-    public static bool Kill(ProcessMark mark)
+    public static bool Kill(ProcessIdentity identity)
     {
-        if (Find(mark.Id) != mark)
+        if (Find(identity.Id) != identity)
         {
             return false;
         }
 
         try
         {
-            using Process process = Process.GetProcessById(mark.Id);
+            using Process process = Process.GetProcessById(identity.Id);
             process.Kill();
             return true;
         }

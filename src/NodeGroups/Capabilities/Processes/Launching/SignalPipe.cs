@@ -7,7 +7,7 @@ namespace NodeGroups.Processes;
 /// end.</remarks>
 internal sealed class SignalPipe : IDisposable
 {
-    private const int CloseAtStart = 0x80000;
+    private const int CloseOnExec = 0x80000;
     private const int SetFlags = 4;
     private const int SetOwner = 8;
     private const int SetSignal = 10;
@@ -20,7 +20,7 @@ internal sealed class SignalPipe : IDisposable
     /// id.</param>
     public SignalPipe(int owner)
     {
-        _isOpen = Open(_ends, CloseAtStart) == 0;
+        _isOpen = Open(_ends, CloseOnExec) == 0;
         if (_isOpen)
         {
             foreach (int end in _ends)

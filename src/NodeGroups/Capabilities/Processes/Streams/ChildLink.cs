@@ -19,7 +19,7 @@ internal sealed class ChildLink : IChildLink
     private readonly Lock _lock = new();
     private readonly OutputTail _tail = new();
     private readonly SemaphoreSlim _writing = new(1, 1);
-    private readonly TaskCompletionSource<ChildMessage> _said =
+    private readonly TaskCompletionSource<ChildMessage> _startupMessage =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly Task _pumps;
@@ -54,7 +54,7 @@ internal sealed class ChildLink : IChildLink
     public bool IsHost => _isHost;
 
     /// <summary>The first message after the greeting. It never completes if the child exits without one.</summary>
-    public Task<ChildMessage> Said => _said.Task;
+    public Task<ChildMessage> StartupMessage => _startupMessage.Task;
 
     /// <summary>The exit code, when the child has ended and its last output has been read.</summary>
     public Task<int> Ended { get; }
@@ -182,16 +182,16 @@ internal sealed class ChildLink : IChildLink
         // A host sends no other lines. The startup waits for a valid message until it times out.
         if (line == ChildMessage.Greeting)
         {
-            TakeForHost();
+            MarkAsHost();
         }
         else if (!_childLog.TryRead(line) && ChildMessageFormat.Instance.FromLine(line) is { } message)
         {
-            TakeForHost();
-            _said.TrySetResult(message with { Cause = _childLog.TakeException() });
+            MarkAsHost();
+            _startupMessage.TrySetResult(message with { Cause = _childLog.TakeException() });
         }
     }
 
-    private void TakeForHost()
+    private void MarkAsHost()
     {
         if (!_isHost)
         {

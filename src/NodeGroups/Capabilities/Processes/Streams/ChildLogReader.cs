@@ -24,8 +24,8 @@ internal sealed class ChildLogReader(string child, ILogger logger, TimeProvider 
         {
             if (fields.Find(ChildLogFormat.PartField) is { } part)
             {
-                int room = ChildLogFormat.ExceptionLengthLimit - _exception.Length;
-                _exception.Append(part, 0, Math.Min(part.Length, room));
+                int space = ChildLogFormat.ExceptionLengthLimit - _exception.Length;
+                _exception.Append(part, 0, Math.Min(part.Length, space));
                 return true;
             }
 

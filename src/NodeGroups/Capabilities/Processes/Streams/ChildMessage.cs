@@ -5,7 +5,7 @@ namespace NodeGroups.Processes;
 internal sealed record ChildMessage
 {
     /// <summary>The prefix of a message. Lines without it are the program's output.</summary>
-    public const string Mark = "\u0001nodegroups ";
+    public const string Prefix = "\u0001nodegroups ";
 
     /// <summary>The first message, by which the program reports that it is a host.</summary>
     public const string Greeting = "here";

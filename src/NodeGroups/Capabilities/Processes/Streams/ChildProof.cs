@@ -7,7 +7,7 @@ namespace NodeGroups.Processes;
 /// <remarks>The parent sends both random values through the private pipe, and then sends the challenge to that address.
 /// Each pair serves one child. A keyed hash would prove no more, because a node in between could forward it too, and it
 /// would load a cryptography library into each child.</remarks>
-internal sealed record ChildProof(string Question, string Answer)
+internal sealed record ChildProof(string Challenge, string Response)
 {
     /// <summary>The hexadecimal digits of each text: 32 random bytes.</summary>
     public const int Digits = 64;
@@ -16,9 +16,9 @@ internal sealed record ChildProof(string Question, string Answer)
         RandomNumberGenerator.GetHexString(Digits, lowercase: true),
         RandomNumberGenerator.GetHexString(Digits, lowercase: true));
 
-    public bool IsQuestion(string text) => AreSame(Question, text);
+    public bool IsChallenge(string text) => AreSame(Challenge, text);
 
-    public bool IsAnswer(string text) => AreSame(Answer, text);
+    public bool IsResponse(string text) => AreSame(Response, text);
 
     /// <summary>Omits the secrets.</summary>
     public override string ToString() => nameof(ChildProof);

@@ -14,8 +14,8 @@ internal sealed class ChildStartFormat : LineFormat<ChildStart>
     {
         fields
             .Add("version", value.Version.ToString(CultureInfo.InvariantCulture))
-            .Add("question", value.Proof.Question)
-            .Add("answer", value.Proof.Answer)
+            .Add("question", value.Proof.Challenge)
+            .Add("answer", value.Proof.Response)
             .Add("parent", value.Parent.ToString())
             .Add("name", value.Name)
             .Add("listen", value.Listen.ToString())

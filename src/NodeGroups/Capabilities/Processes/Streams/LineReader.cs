@@ -28,7 +28,7 @@ internal sealed class LineReader(Stream stream, int lineBytesLimit)
                 return Take(searched, skip: 0);
             }
 
-            MakeRoom(searched);
+            CompactBuffer(searched);
             int read = await FillAsync(cancellationToken).ConfigureAwait(false);
             if (read == 0)
             {
@@ -39,7 +39,7 @@ internal sealed class LineReader(Stream stream, int lineBytesLimit)
         }
     }
 
-    private void MakeRoom(int used)
+    private void CompactBuffer(int used)
     {
         _buffer.AsSpan(_start, used).CopyTo(_buffer);
         _start = 0;

@@ -25,11 +25,11 @@ internal sealed class OutputPump(
         bool isEmptyHeld = false;
         while (await reader.ReadAsync(CancellationToken.None).ConfigureAwait(false) is { } line)
         {
-            if (onMessage is not null && line.StartsWith(ChildMessage.Mark, StringComparison.Ordinal))
+            if (onMessage is not null && line.StartsWith(ChildMessage.Prefix, StringComparison.Ordinal))
             {
                 // A message starts with a line break, so the empty line before it is not the program's.
                 isEmptyHeld = false;
-                onMessage(line[ChildMessage.Mark.Length..]);
+                onMessage(line[ChildMessage.Prefix.Length..]);
                 continue;
             }
 

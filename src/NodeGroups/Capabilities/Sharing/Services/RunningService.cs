@@ -9,7 +9,7 @@ internal sealed class RunningService(ServiceHost host, string name)
 {
     private readonly Lock _lock = new();
     private readonly GroupName _group = host.Group.Name;
-    private readonly string _id = ServiceWaits.NameOf(host.Group.Name, name);
+    private readonly string _id = ServiceWaitGraph.NameOf(host.Group.Name, name);
     private volatile Task _last = Task.CompletedTask;
     private volatile SetUp? _settingUp;
     private volatile Outcome? _outcome;
@@ -119,7 +119,7 @@ internal sealed class RunningService(ServiceHost host, string name)
         ServiceRegistrations registrations = new(host.Context.Dispatcher.Handlers, _group, name);
         ServiceContext context =
             new(host.Context.Node, host.Group, name, requested.Service.Configuration, registrations);
-        ServiceCode code = new(token => factory(context, token), services, CallbackFailed)
+        ServiceCodeRunner code = new(token => factory(context, token), services, CallbackFailed)
         {
             FailedLate = exception => ServiceLog.ActivationFailed(host.Logger, name, _group, exception),
         };
@@ -146,7 +146,7 @@ internal sealed class RunningService(ServiceHost host, string name)
 
     /// <summary>Runs a factory, unless the service has been changed or removed meanwhile.</summary>
     /// <returns>Why it failed, or null.</returns>
-    private async Task<Exception?> SetUpAsync(ServiceCode code, RequestedService requested)
+    private async Task<Exception?> SetUpAsync(ServiceCodeRunner code, RequestedService requested)
     {
         _settingUp = new SetUp(requested, code);
         AbandonOutdated();
@@ -207,7 +207,7 @@ internal sealed class RunningService(ServiceHost host, string name)
 
         if (registrations.HasActions)
         {
-            ServiceCode code = new(_ => registrations.RunActionsAsync(Failed), services, Failed);
+            ServiceCodeRunner code = new(_ => registrations.RunActionsAsync(Failed), services, Failed);
             if (await code.RunAsync(ServiceHost.RemovalTimeout, Time, Platform).ConfigureAwait(false)
                 is { } failure)
             {
@@ -232,7 +232,7 @@ internal sealed class RunningService(ServiceHost host, string name)
     }
 
     /// <summary>A running factory, and the service that it sets up.</summary>
-    private sealed record SetUp(RequestedService Requested, ServiceCode Code);
+    private sealed record SetUp(RequestedService Requested, ServiceCodeRunner Code);
 
     /// <summary>The outcome of a requested service: active with its registrations, or failed.</summary>
     private sealed record Outcome(

@@ -23,7 +23,7 @@ internal sealed class ServiceCatalogue(
     public IReadOnlyList<ServiceStatus> Active => getActive();
 
     /// <summary>Gets which services of the node wait for which others.</summary>
-    public ServiceWaits Waits { get; } = new();
+    public ServiceWaitGraph Waits { get; } = new();
 
     public ServiceFactory? Find(string service) => _offers.GetValueOrDefault(service);
 

@@ -90,7 +90,7 @@ internal sealed class ServiceHost(
     /// <summary>Activates, replaces or removes a service, so that the node runs what the ledger states.</summary>
     /// <param name="service">The service's name.</param>
     /// <param name="waiting">The services whose own code waits for this change; see
-    /// <see cref="ServiceCode.Waiting"/>.</param>
+    /// <see cref="ServiceCodeRunner.Waiting"/>.</param>
     /// <param name="retries">Whether to set up a service that has failed before.</param>
     /// <exception cref="CallRefusedException">The node does not offer the service, the service failed, or a waiting
     /// service would wait for itself.</exception>
@@ -103,7 +103,7 @@ internal sealed class ServiceHost(
 
         running.AbandonOutdated();
         using IDisposable? wait =
-            catalogue.Waits.TryAdd(waiting, ServiceWaits.NameOf(group.Name, service), running.IsBusy);
+            catalogue.Waits.TryAdd(waiting, ServiceWaitGraph.NameOf(group.Name, service), running.IsBusy);
         Task change = UpdateAsync(running, waiting, retries);
         if (wait is null)
         {

@@ -16,7 +16,7 @@ internal readonly record struct MergeCounts(int Taken, int Refused)
 /// A data folder or an old gossip message can contain values that were removed long ago, and whose tombstones are
 /// pruned. So stored entries are held back until <see cref="AdmitStored"/> can check them against the members' state.
 /// </remarks>
-internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport report)
+internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagnostics report)
 {
     private static readonly Task<bool> s_notStored = Task.FromResult(false);
 
@@ -38,7 +38,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
 
     public GroupName Group => group;
 
-    public ValueReport Report => report;
+    public ValueDiagnostics Report => report;
 
     /// <summary>Gets whether this node has received all entries from a member with a complete copy, or has founded the
     /// group.</summary>
@@ -63,13 +63,13 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     public ulong NewestStored { get; } = store?.Read(group).Newest ?? 0;
 
     /// <summary>Gets the greatest stamp of a pruned tombstone that this node knows of.</summary>
-    public ulong Forgotten
+    public ulong PrunedStamp
     {
         get
         {
             lock (_lock)
             {
-                return Math.Max(_table.Forgotten, _loaded?.Forgotten ?? 0);
+                return Math.Max(_table.PrunedStamp, _loaded?.PrunedStamp ?? 0);
             }
         }
     }
@@ -78,7 +78,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     public ValueLineage Lineage => _lineage;
 
     /// <summary>Gets the lineage including the stored entries that await <see cref="AdmitStored"/>, which
-    /// <see cref="Forgotten"/> also includes. It is null if those entries have no lineage.</summary>
+    /// <see cref="PrunedStamp"/> also includes. It is null if those entries have no lineage.</summary>
     public ValueLineage? LineageWithStored
     {
         get
@@ -106,7 +106,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     public ValueEntry[] ReadMap(string map)
     {
         ValueEntry[] values =
-            Read(table => table.Entries.Where(entry => !entry.IsMark && entry.Key.Map == map).ToArray());
+            Read(table => table.Entries.Where(entry => !entry.IsTombstone && entry.Key.Map == map).ToArray());
         Array.Sort(values, static (left, right) => string.CompareOrdinal(left.Key.Key, right.Key.Key));
         return values;
     }
@@ -125,7 +125,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             }
 
             ValueEntry entry = new(key, _table.NextStamp(key, now, isRemoval: value is null), writer, value);
-            if (!_table.HasRoomFor(entry, factor: 1))
+            if (!_table.HasCapacityFor(entry, factor: 1))
             {
                 report.OnRefused(ValueRefusal.Full);
                 throw new ValuesFullException(FormattableString.Invariant(
@@ -169,7 +169,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
                 _isOverfull = true;
             }
 
-            Announce(taken.FindAll(static entry => !entry.Key.IsTags));
+            NotifyAndStore(taken.FindAll(static entry => !entry.Key.IsTags));
             return new MergeCounts(taken.Count, refused);
         }
     }
@@ -181,7 +181,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     {
         lock (_lock)
         {
-            entries.RemoveAll(entry => entry.Stamp <= _table.Forgotten && IsNewValue(entry));
+            entries.RemoveAll(entry => entry.Stamp <= _table.PrunedStamp && IsNewValue(entry));
             if (_earlyGossip is { Count: < ValueLimits.Values })
             {
                 _earlyGossip.AddRange(entries.FindAll(IsNewValue).ConvertAll(static entry => entry.Key));
@@ -190,7 +190,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             return Merge(entries);
         }
 
-        bool IsNewValue(ValueEntry entry) => !entry.IsMark && _table.Find(entry.Key) is null;
+        bool IsNewValue(ValueEntry entry) => !entry.IsTombstone && _table.Find(entry.Key) is null;
     }
 
     /// <summary>Deletes the tags of a member that is gone.</summary>
@@ -202,24 +202,24 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
         }
     }
 
-    /// <summary>Adopts the <see cref="ValueTable.Forgotten"/> of a member with which this copy is compared.</summary>
-    public void Forget(ulong stamp)
+    /// <summary>Adopts the <see cref="ValueTable.PrunedStamp"/> of a member with which this copy is compared.</summary>
+    public void RaisePrunedStamp(ulong stamp)
     {
         lock (_lock)
         {
-            if (_hasFirstCopy && stamp > _table.Forgotten && !_table.HasMark(stamp))
+            if (_hasFirstCopy && stamp > _table.PrunedStamp && !_table.HasTombstone(stamp))
             {
                 WarnOfMissedRemovals(_table.Entries, stamp);
             }
 
             // Store even if the stamp is unchanged: the member may inherit an era that is not stored yet.
-            _table.Forget(stamp);
+            _table.RaisePrunedStamp(stamp);
             _ = Store([]);
         }
     }
 
     /// <summary>Adopts a member's lineage, after this copy has received all of that member's entries.</summary>
-    public void Inherit(ValueLineage lineage)
+    public void InheritLineage(ValueLineage lineage)
     {
         lock (_lock)
         {
@@ -241,14 +241,14 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     /// <summary>Merges the entries loaded from the store, except outdated entries, which would resurrect removed
     /// values. It also drops outdated values that were gossiped before <see cref="MergeGossip"/> could recognize
     /// them.</summary>
-    /// <param name="forgotten">The greatest stamp of a tombstone that the other members have pruned.</param>
+    /// <param name="prunedStamp">The greatest stamp of a tombstone that the other members have pruned.</param>
     /// <param name="members">The members' lineage; null for version 0.1.1443.</param>
     /// <returns>Whether the store had entries, or gossiped values were dropped.</returns>
-    public bool AdmitStored(ulong forgotten, ValueLineage? members)
+    public bool AdmitStored(ulong prunedStamp, ValueLineage? members)
     {
         lock (_lock)
         {
-            bool hasDropped = _earlyGossip is { Count: > 0 } early && DropValues(early, forgotten);
+            bool hasDropped = _earlyGossip is { Count: > 0 } early && DropValues(early, prunedStamp);
             _earlyGossip = null;
             if (store is null || _loaded is not { } loaded || _isClosed)
             {
@@ -259,7 +259,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             // current.
             List<ValueEntry> unstored =
                 [.. _table.Read(ulong.MaxValue, after: null).Where(static entry => !entry.Key.IsTags)];
-            ulong outdated = loaded.FindOutdated(forgotten, members);
+            ulong outdated = loaded.FindOutdated(prunedStamp, members);
             List<ValueEntry> kept = [.. loaded.Entries.Where(entry => entry.Stamp > outdated)];
             if (kept.Count < loaded.Entries.Count)
             {
@@ -267,9 +267,9 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
                 store.Discard(group, outdated);
             }
 
-            if (loaded.HasMissed(forgotten))
+            if (loaded.HasMissedTombstone(prunedStamp))
             {
-                WarnOfMissedRemovals(kept, forgotten);
+                WarnOfMissedRemovals(kept, prunedStamp);
             }
 
             if (Merge(kept).Refused == 0 && kept.Count == loaded.Entries.Count && loaded.Lineage is { } stored)
@@ -278,7 +278,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
             }
 
             _loaded = null;
-            _table.Forget(Math.Max(forgotten, loaded.Forgotten));
+            _table.RaisePrunedStamp(Math.Max(prunedStamp, loaded.PrunedStamp));
             _ = Store(unstored);
             return hasDropped || loaded.Entries.Count > 0;
         }
@@ -356,23 +356,23 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
     private bool DropValues(List<EntryKey> keys, ulong upTo)
     {
         List<ValueEntry> dropped =
-            [.. keys.Select(key => Find(key)).OfType<ValueEntry>().Where(one => !one.IsMark && one.Stamp <= upTo)];
+            [.. keys.Select(key => Find(key)).OfType<ValueEntry>().Where(one => !one.IsTombstone && one.Stamp <= upTo)];
         dropped.ForEach(entry => _table.Remove(entry.Key));
 
         // This stores nothing, as the store's own entries are not admitted yet.
-        Announce(dropped);
+        NotifyAndStore(dropped);
         return dropped.Count > 0;
     }
 
-    private void WarnOfMissedRemovals(IEnumerable<ValueEntry> entries, ulong forgotten)
+    private void WarnOfMissedRemovals(IEnumerable<ValueEntry> entries, ulong prunedStamp)
     {
-        if (entries.Count(entry => !entry.IsMark && !entry.Key.IsTags && entry.Stamp <= forgotten) is > 0 and int count)
+        if (entries.Count(entry => !entry.IsTombstone && !entry.Key.IsTags && entry.Stamp <= prunedStamp) is > 0 and int count)
         {
             report.OnMissedRemovals(group, count);
         }
     }
 
-    private void Announce(List<ValueEntry> changes)
+    private void NotifyAndStore(List<ValueEntry> changes)
     {
         if (changes.Count == 0)
         {
@@ -390,6 +390,6 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueReport
 
     private Task<bool> Store(IReadOnlyList<ValueEntry> entries) =>
         store is not null && _loaded is null
-            ? store.AppendAsync(group, entries, _table.Forgotten, _lineage)
+            ? store.AppendAsync(group, entries, _table.PrunedStamp, _lineage)
             : s_notStored;
 }

@@ -4,7 +4,7 @@ namespace NodeGroups.Values;
 /// Thread-safe.</summary>
 /// <param name="copy">The group's copy.</param>
 /// <param name="tags">The members' tags; null for any group but <c>all</c>.</param>
-internal sealed class ValueIntake(ValueCopy copy, TagBoard? tags)
+internal sealed class ValueIntake(ValueCopy copy, MemberTagTable? tags)
 {
     public MergeCounts Merge(IReadOnlyList<ValueEntry> entries, bool isGossip = false)
     {

@@ -15,11 +15,11 @@ internal interface IValueStore : IAsyncDisposable
     /// <summary>Stores entries, none of them tags.</summary>
     /// <param name="group">The group.</param>
     /// <param name="entries">The entries; none to wait for earlier ones.</param>
-    /// <param name="forgotten">The group's <see cref="ValueTable.Forgotten"/>.</param>
+    /// <param name="prunedStamp">The group's <see cref="ValueTable.PrunedStamp"/>.</param>
     /// <param name="lineage">The group's lineage; null to keep the stored one.</param>
     /// <returns>Whether these entries and all earlier ones are stored.</returns>
     Task<bool> AppendAsync(
-        GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten, ValueLineage? lineage = null);
+        GroupName group, IReadOnlyList<ValueEntry> entries, ulong prunedStamp, ValueLineage? lineage = null);
 
     /// <summary>Discards a group's outdated entries. They disappear from <see cref="Read"/> at once, and from the disk
     /// before any later append counts as stored.</summary>
@@ -31,23 +31,23 @@ internal interface IValueStore : IAsyncDisposable
 /// <summary>The shared values of one group, as read from the data folder.</summary>
 /// <param name="Entries">Values and tombstones, one for each key, in key order.</param>
 /// <param name="Newest">The greatest stamp among them.</param>
-/// <param name="Forgotten">See <see cref="ValueTable.Forgotten"/>.</param>
+/// <param name="PrunedStamp">See <see cref="ValueTable.PrunedStamp"/>.</param>
 /// <param name="Lineage">Their lineage; null if only version 0.1.1443 has stored them.</param>
 internal sealed record StoredValues(
-    IReadOnlyList<ValueEntry> Entries, ulong Newest, ulong Forgotten, ValueLineage? Lineage = null)
+    IReadOnlyList<ValueEntry> Entries, ulong Newest, ulong PrunedStamp, ValueLineage? Lineage = null)
 {
     /// <summary>Returns whether the store never received the newest tombstone that the members have pruned.</summary>
-    public bool HasMissed(ulong forgotten) =>
-        forgotten > Forgotten && !Entries.Any(entry => entry.IsMark && entry.Stamp == forgotten);
+    public bool HasMissedTombstone(ulong prunedStamp) =>
+        prunedStamp > PrunedStamp && !Entries.Any(entry => entry.IsTombstone && entry.Stamp == prunedStamp);
 
     /// <summary>Returns the stamp up to which the stored entries are outdated: the members once had those entries, and
     /// may have removed them and pruned the tombstones.</summary>
-    /// <param name="forgotten">The greatest stamp of a tombstone that the members have pruned.</param>
+    /// <param name="prunedStamp">The greatest stamp of a tombstone that the members have pruned.</param>
     /// <param name="members">The members' lineage; null for version 0.1.1443, in which case only the stamps
     /// decide.</param>
-    public ulong FindOutdated(ulong forgotten, ValueLineage? members) =>
-        !HasMissed(forgotten) ? 0
-        : Lineage is not null && members is not null ? Math.Min(forgotten, members.FindCovered(Lineage))
-        : Newest < forgotten ? forgotten
+    public ulong FindOutdated(ulong prunedStamp, ValueLineage? members) =>
+        !HasMissedTombstone(prunedStamp) ? 0
+        : Lineage is not null && members is not null ? Math.Min(prunedStamp, members.FindCovered(Lineage))
+        : Newest < prunedStamp ? prunedStamp
         : 0;
 }

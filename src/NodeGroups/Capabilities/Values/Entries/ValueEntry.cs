@@ -19,14 +19,14 @@ internal sealed class ValueEntry
     /// <param name="stamp">The timestamp that orders the writes of the key.</param>
     /// <param name="writer">The node that claims the write.</param>
     /// <param name="value">The value's JSON; null for a tombstone.</param>
-    /// <param name="laterFields">See <see cref="LaterFields"/>; null for none.</param>
-    public ValueEntry(EntryKey key, ulong stamp, NodeId writer, byte[]? value, byte[]? laterFields = null)
+    /// <param name="unknownFields">See <see cref="UnknownFields"/>; null for none.</param>
+    public ValueEntry(EntryKey key, ulong stamp, NodeId writer, byte[]? value, byte[]? unknownFields = null)
     {
-        (Key, Stamp, Writer, Value, LaterFields) = (key, stamp, writer, value, laterFields ?? []);
+        (Key, Stamp, Writer, Value, UnknownFields) = (key, stamp, writer, value, unknownFields ?? []);
         Size = Encoding.UTF8.GetByteCount(key.Key) + (value?.Length ?? 0);
         ulong content = value is null ? 0 : (1UL << 32) | Checksum.Compute(value);
         foreach (ulong part in (ReadOnlySpan<ulong>)
-            [key.Hash, stamp, writer.High, writer.Low, content, Checksum.Compute(LaterFields)])
+            [key.Hash, stamp, writer.High, writer.Low, content, Checksum.Compute(UnknownFields)])
         {
             Hash = DeterministicRandom.Mix(Hash ^ part);
         }
@@ -43,9 +43,9 @@ internal sealed class ValueEntry
 
     /// <summary>Gets the fields that later versions have added, as a JSON object; empty for none. Members forward and
     /// store them unchanged.</summary>
-    public byte[] LaterFields { get; }
+    public byte[] UnknownFields { get; }
 
-    public bool IsMark => Value is null;
+    public bool IsTombstone => Value is null;
 
     /// <summary>Gets the size of the key and value, which counts toward <see cref="ValueLimits.Bytes"/>.</summary>
     public int Size { get; }
@@ -69,20 +69,20 @@ internal sealed class ValueEntry
     /// readers skip values that they cannot read.</summary>
     public bool IsValid => Key.IsValid && Stamp > 0
         && (Value is null || (Value.Length <= ValueLimits.ValueBytes && Utf8.IsValid(Value)))
-        && (LaterFields.Length == 0 || AreLaterFields(LaterFields));
+        && (UnknownFields.Length == 0 || AreValidUnknownFields(UnknownFields));
 
     /// <summary>Returns whether this entry supersedes another entry of the same key. All members decide alike,
     /// regardless of the order of arrival.</summary>
     public bool Beats(ValueEntry other) =>
         Stamp != other.Stamp ? Stamp > other.Stamp
         : Writer != other.Writer ? Writer > other.Writer
-        : IsMark != other.IsMark ? other.IsMark
+        : IsTombstone != other.IsTombstone ? other.IsTombstone
         : Value.AsSpan().SequenceCompareTo(other.Value) is not 0 and int order ? order > 0
-        : LaterFields.AsSpan().SequenceCompareTo(other.LaterFields) > 0;
+        : UnknownFields.AsSpan().SequenceCompareTo(other.UnknownFields) > 0;
 
-    private static bool AreLaterFields(byte[] json)
+    private static bool AreValidUnknownFields(byte[] json)
     {
-        if (json.Length > ValueLimits.LaterFieldsBytes || json is not [(byte)'{', .., (byte)'}']
+        if (json.Length > ValueLimits.UnknownFieldsBytes || json is not [(byte)'{', .., (byte)'}']
             || json.AsSpan().Contains((byte)'\n') || !Utf8.IsValid(json))
         {
             return false;

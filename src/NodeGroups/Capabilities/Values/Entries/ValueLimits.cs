@@ -6,8 +6,8 @@ internal static class ValueLimits
     public const int KeyBytes = 256;
     public const int ValueBytes = 32 * 1024;
 
-    /// <summary>The maximum size of <see cref="ValueEntry.LaterFields"/>.</summary>
-    public const int LaterFieldsBytes = 1024;
+    /// <summary>The maximum size of <see cref="ValueEntry.UnknownFields"/>.</summary>
+    public const int UnknownFieldsBytes = 1024;
 
     /// <summary>The number of values in a group at which writes of new keys fail.</summary>
     public const int Values = 16_384;
@@ -20,5 +20,5 @@ internal static class ValueLimits
     public const int MergeFactor = 2;
 
     /// <summary>The number of tombstones that a group keeps.</summary>
-    public const int Marks = 16_384;
+    public const int Tombstones = 16_384;
 }

@@ -22,15 +22,15 @@ internal sealed class ValueTable
 {
     /// <summary>A stamp that no clock reaches. Writes are not ordered after other keys with such stamps, because they
     /// could run out of stamps.</summary>
-    private const ulong FollowedLimit = 0xF000_0000_0000_0000;
+    private const ulong PlausibleStampLimit = 0xF000_0000_0000_0000;
 
     private readonly ulong[] _sums = new ulong[EntryKey.Buckets];
 
     // Most nodes never have an entry, so the collections are created on first use.
     private volatile ConcurrentDictionary<EntryKey, ValueEntry>[]? _buckets;
-    private SortedSet<ValueEntry>? _marks;
+    private SortedSet<ValueEntry>? _tombstones;
     private HashSet<ValueEntry>? _settings;
-    private ulong _newestFollowed;
+    private ulong _newestPlausibleStamp;
 
     /// <summary>Gets the number of entries: values, tombstones and tags.</summary>
     public int Count { get; private set; }
@@ -47,7 +47,7 @@ internal sealed class ValueTable
     public ulong Newest { get; private set; }
 
     /// <summary>Gets the greatest stamp of any tombstone that a member has pruned.</summary>
-    public ulong Forgotten { get; private set; }
+    public ulong PrunedStamp { get; private set; }
 
     /// <summary>Gets the sum of the entries' hashes in each bucket.</summary>
     public ReadOnlySpan<ulong> Sums => _sums;
@@ -73,15 +73,15 @@ internal sealed class ValueTable
     public ulong NextStamp(in EntryKey key, DateTimeOffset now, bool isRemoval = false)
     {
         // A missing key may have had a tombstone that was pruned.
-        ulong seen = Math.Max(Find(key)?.Stamp ?? 0, Forgotten);
+        ulong seen = Math.Max(Find(key)?.Stamp ?? 0, PrunedStamp);
         ulong clock = (ulong)Math.Max(0, now.ToUnixTimeMilliseconds()) * ValueEntry.StampsPerMillisecond;
         if (isRemoval)
         {
             // Tombstones are pruned in stamp order, so a removal is ordered after all entries, even if the clock is
             // wrong. Values are not, because one fast clock would then distort the order of all keys.
-            seen = Math.Max(seen, _newestFollowed);
+            seen = Math.Max(seen, _newestPlausibleStamp);
         }
-        else if (key.Map == EntryKey.SettingsMap && _newestFollowed >= clock)
+        else if (key.Map == EntryKey.SettingsMap && _newestPlausibleStamp >= clock)
         {
             seen = RaiseToOverlapping(key.Key, Math.Max(seen, Math.Max(clock, 1) - 1));
         }
@@ -94,14 +94,14 @@ internal sealed class ValueTable
 
     /// <summary>Returns whether an entry keeps the table within a multiple of its limits, or does not enlarge the
     /// table.</summary>
-    public bool HasRoomFor(ValueEntry entry, int factor)
+    public bool HasCapacityFor(ValueEntry entry, int factor)
     {
-        if (!Counts(entry))
+        if (!CountsTowardLimits(entry))
         {
             return true;
         }
 
-        ValueEntry? replaced = Find(entry.Key) is { IsMark: false } value ? value : null;
+        ValueEntry? replaced = Find(entry.Key) is { IsTombstone: false } value ? value : null;
         int growth = entry.Size - (replaced?.Size ?? 0);
         return (replaced is not null || ValueCount < factor * ValueLimits.Values)
             && (growth <= 0 || ValueBytes + growth <= factor * ValueLimits.Bytes);
@@ -115,7 +115,7 @@ internal sealed class ValueTable
             return MergeResult.Outdated;
         }
 
-        if (!HasRoomFor(entry, ValueLimits.MergeFactor))
+        if (!HasCapacityFor(entry, ValueLimits.MergeFactor))
         {
             return MergeResult.Refused;
         }
@@ -128,10 +128,10 @@ internal sealed class ValueTable
         }
 
         Add(entry);
-        if (_marks is { Count: > ValueLimits.Marks, Min: { } oldest })
+        if (_tombstones is { Count: > ValueLimits.Tombstones, Min: { } oldest })
         {
             Remove(oldest.Key);
-            Forget(oldest.Stamp);
+            RaisePrunedStamp(oldest.Stamp);
             return oldest == entry && known is null ? MergeResult.Outdated : MergeResult.Taken;
         }
 
@@ -148,12 +148,12 @@ internal sealed class ValueTable
     }
 
     /// <summary>Returns whether a tombstone has this stamp. The search starts at the oldest tombstone.</summary>
-    public bool HasMark(ulong stamp) => _marks?.FirstOrDefault(mark => mark.Stamp >= stamp)?.Stamp == stamp;
+    public bool HasTombstone(ulong stamp) => _tombstones?.FirstOrDefault(tombstone => tombstone.Stamp >= stamp)?.Stamp == stamp;
 
-    /// <summary>Raises <see cref="Forgotten"/>.</summary>
-    public void Forget(ulong stamp) => Forgotten = Math.Max(Forgotten, stamp);
+    /// <summary>Raises <see cref="PrunedStamp"/>.</summary>
+    public void RaisePrunedStamp(ulong stamp) => PrunedStamp = Math.Max(PrunedStamp, stamp);
 
-    private static bool Counts(ValueEntry entry) => !entry.IsMark && !entry.Key.IsTags;
+    private static bool CountsTowardLimits(ValueEntry entry) => !entry.IsTombstone && !entry.Key.IsTags;
 
     private static ConcurrentDictionary<EntryKey, ValueEntry>[] CreateBuckets() =>
     [
@@ -172,7 +172,7 @@ internal sealed class ValueTable
     {
         foreach (ValueEntry other in _settings ?? [])
         {
-            if (other.Stamp > stamp && other.Stamp < FollowedLimit
+            if (other.Stamp > stamp && other.Stamp < PlausibleStampLimit
                 && (SettingPath.IsWithin(path, other.Key.Key) || SettingPath.IsWithin(other.Key.Key, path)))
             {
                 stamp = other.Stamp;
@@ -193,9 +193,9 @@ internal sealed class ValueTable
 
         Digest += entry.Hash;
         Newest = Math.Max(Newest, entry.Stamp);
-        if (entry.Stamp < FollowedLimit)
+        if (entry.Stamp < PlausibleStampLimit)
         {
-            _newestFollowed = Math.Max(_newestFollowed, entry.Stamp);
+            _newestPlausibleStamp = Math.Max(_newestPlausibleStamp, entry.Stamp);
         }
 
         if (entry.Key.Map == EntryKey.SettingsMap)
@@ -203,9 +203,9 @@ internal sealed class ValueTable
             (_settings ??= []).Add(entry);
         }
 
-        if (entry.IsMark)
+        if (entry.IsTombstone)
         {
-            (_marks ??= new SortedSet<ValueEntry>(Comparer<ValueEntry>.Create(ByAge))).Add(entry);
+            (_tombstones ??= new SortedSet<ValueEntry>(Comparer<ValueEntry>.Create(ByAge))).Add(entry);
         }
         else
         {
@@ -225,9 +225,9 @@ internal sealed class ValueTable
 
         Digest -= entry.Hash;
         _settings?.Remove(entry);
-        if (entry.IsMark)
+        if (entry.IsTombstone)
         {
-            _marks!.Remove(entry);
+            _tombstones!.Remove(entry);
         }
         else
         {

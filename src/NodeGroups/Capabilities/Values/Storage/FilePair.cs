@@ -27,8 +27,8 @@ internal sealed class FilePair
     /// <summary>Gets whether a file has more than a header.</summary>
     public bool HasContent => _active.HasContent || _spare.HasContent;
 
-    /// <inheritdoc cref="ValueFile.IsDisturbed"/>
-    public bool IsDisturbed => _active.IsDisturbed || _spare.IsDisturbed;
+    /// <inheritdoc cref="ValueFile.IsChangedExternally"/>
+    public bool IsChangedExternally => _active.IsChangedExternally || _spare.IsChangedExternally;
 
     /// <summary>Appends lines. The first call also writes the headers of new files, and removes an incomplete last
     /// line.</summary>

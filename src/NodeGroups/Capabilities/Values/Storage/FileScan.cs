@@ -22,7 +22,7 @@ internal sealed class FileScan
     public long Length { get; private set; }
 
     /// <summary>Gets the size of a last line whose write was interrupted.</summary>
-    public long CutBytes { get; private set; }
+    public long TornBytes { get; private set; }
 
     /// <summary>Gets whether the first <see cref="Length"/> bytes end within a line.</summary>
     public bool LacksLineFeed { get; private set; }
@@ -131,7 +131,7 @@ internal sealed class FileScan
         }
         else
         {
-            (Length, CutBytes, LacksLineFeed) = (Length - bytes.Length, bytes.Length, false);
+            (Length, TornBytes, LacksLineFeed) = (Length - bytes.Length, bytes.Length, false);
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class FolderStore : IValueStore
     private static readonly Task<bool> s_notStored = Task.FromResult(false);
 
     private readonly Lock _lock = new();
-    private readonly StoredState _state;
+    private readonly FolderState _state;
     private readonly StoreLimits _limits;
     private readonly ILogger _logger;
     private readonly ITimer _retry;
@@ -30,17 +30,17 @@ internal sealed class FolderStore : IValueStore
     /// <summary>The file's size after the last switch (compaction). Another switch is useless until the file has
     /// grown.</summary>
     private long _switchedLength;
-    private bool _needsCopy;
+    private bool _needsBackup;
     private bool _needsSwitch;
 
     /// <summary>Whether another program changed the files, and they have not been rewritten since.</summary>
-    private bool _lacksAll;
+    private bool _isAllUnwritten;
     private volatile string? _problem;
 
-    private FolderStore(OpenFolder folder, StoredState state, StoreLimits limits, TimeProvider time, ILogger logger)
+    private FolderStore(OpenFolder folder, FolderState state, StoreLimits limits, TimeProvider time, ILogger logger)
     {
         (_folder, _state, _limits, _logger) = (folder, state, limits, logger);
-        (_needsCopy, _needsSwitch) = (folder.IsDamaged, folder.IsDamaged || folder.Files.IsSwitching);
+        (_needsBackup, _needsSwitch) = (folder.IsDamaged, folder.IsDamaged || folder.Files.IsSwitching);
         _loops = NodeTime.Of(time).Loops;
         _retry = time.CreateTimer(_ => Retry(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
@@ -53,7 +53,7 @@ internal sealed class FolderStore : IValueStore
         {
             lock (_lock)
             {
-                return _lacksAll ? _state.Count : _state.UnwrittenCount;
+                return _isAllUnwritten ? _state.Count : _state.UnwrittenCount;
             }
         }
     }
@@ -69,7 +69,7 @@ internal sealed class FolderStore : IValueStore
         Background.Run(async () =>
         {
             limits ??= new StoreLimits();
-            StoredState state = new(limits);
+            FolderState state = new(limits);
             OpenFolder folder = new(disk, path, cluster, state.Load, logger);
             FolderStore store = new(folder, state, limits, time, logger);
             StorageLog.Opened(logger, folder.Name, state.Count);
@@ -86,7 +86,7 @@ internal sealed class FolderStore : IValueStore
     }
 
     public Task<bool> AppendAsync(
-        GroupName group, IReadOnlyList<ValueEntry> entries, ulong forgotten, ValueLineage? lineage = null)
+        GroupName group, IReadOnlyList<ValueEntry> entries, ulong prunedStamp, ValueLineage? lineage = null)
     {
         lock (_lock)
         {
@@ -95,7 +95,7 @@ internal sealed class FolderStore : IValueStore
                 return s_notStored;
             }
 
-            _state.Add(group, entries, forgotten, lineage);
+            _state.Add(group, entries, prunedStamp, lineage);
             return _problem is not null ? s_notStored : _state.IsWritten ? s_stored : RequestBatch();
         }
     }
@@ -104,7 +104,7 @@ internal sealed class FolderStore : IValueStore
     {
         lock (_lock)
         {
-            _needsCopy |= _state.Discard(group, upTo);
+            _needsBackup |= _state.Discard(group, upTo);
             if (_closing is null && _problem is null)
             {
                 _ = RequestBatch();
@@ -130,7 +130,7 @@ internal sealed class FolderStore : IValueStore
     private async Task CloseAsync()
     {
         // Even an empty batch detects whether the files still exist.
-        if (!await RequestBatch().ConfigureAwait(false) && _folder.Files.IsDisturbed)
+        if (!await RequestBatch().ConfigureAwait(false) && _folder.Files.IsChangedExternally)
         {
             await RequestBatch().ConfigureAwait(false);
         }
@@ -189,7 +189,7 @@ internal sealed class FolderStore : IValueStore
         }
     }
 
-    private Work? TakeWork()
+    private WriteRound? TakeWork()
     {
         lock (_lock)
         {
@@ -199,23 +199,23 @@ internal sealed class FolderStore : IValueStore
                 return null;
             }
 
-            if (_needsCopy)
+            if (_needsBackup)
             {
-                _state.OnCopying();
+                _state.OnBackingUp();
             }
 
             bool isSwitch = IsSwitchDue;
             Batch? batch = _state.Bytes <= _limits.StateBytes ? _state.CreateBatch(isSwitch) : null;
 
             // If groups are omitted, the callers keep waiting for the next batch, which includes them.
-            Work work = new(batch, isSwitch, _needsCopy, batch is { Omitted.Count: > 0 } ? null : _waiting);
+            WriteRound work = new(batch, isSwitch, _needsBackup, batch is { Omitted.Count: > 0 } ? null : _waiting);
             _waiting = work.Waiting is null ? _waiting : null;
-            _needsCopy = false;
+            _needsBackup = false;
             return work;
         }
     }
 
-    private async Task WriteAsync(Work work)
+    private async Task WriteAsync(WriteRound work)
     {
         if (work.Batch is not { Lines: { } lines })
         {
@@ -223,7 +223,7 @@ internal sealed class FolderStore : IValueStore
                 $"The values of all groups need more than {_limits.StateBytes >> 20} MiB. Remove some values.");
         }
 
-        if (_folder.Files.IsDisturbed)
+        if (_folder.Files.IsChangedExternally)
         {
             // Copy the files that are there now before overwriting them, because they may be someone's only backup.
             _folder = _folder.Reopen();
@@ -241,13 +241,13 @@ internal sealed class FolderStore : IValueStore
             .ConfigureAwait(false);
     }
 
-    private void OnWritten(Work work)
+    private void OnWritten(WriteRound work)
     {
         lock (_lock)
         {
             _state.OnWritten(work.Batch!);
             _needsSwitch = false;
-            _lacksAll = false;
+            _isAllUnwritten = false;
             _switchedLength = work.IsSwitch ? _folder.Files.Length : _switchedLength;
             if (_problem is not null)
             {
@@ -262,7 +262,7 @@ internal sealed class FolderStore : IValueStore
         }
     }
 
-    private void OnFailed(Work work, string reason)
+    private void OnFailed(WriteRound work, string reason)
     {
         lock (_lock)
         {
@@ -274,8 +274,8 @@ internal sealed class FolderStore : IValueStore
 
             // After a failed write, the operating system may also have lost earlier data, so everything is rewritten.
             (_problem, _needsSwitch) = (reason, true);
-            _needsCopy |= work.NeedsCopy;
-            _lacksAll |= _folder.Files.IsDisturbed;
+            _needsBackup |= work.NeedsCopy;
+            _isAllUnwritten |= _folder.Files.IsChangedExternally;
             if (_closing is null)
             {
                 _retry.Change(s_retryInterval, Timeout.InfiniteTimeSpan);
@@ -292,7 +292,7 @@ internal sealed class FolderStore : IValueStore
     /// <param name="IsSwitch">Whether the lines replace the contents of the files.</param>
     /// <param name="NeedsCopy">Whether the files must be backed up first.</param>
     /// <param name="Waiting">Notifies the callers that wait for this iteration.</param>
-    private sealed record Work(Batch? Batch, bool IsSwitch, bool NeedsCopy, TaskCompletionSource<bool>? Waiting)
+    private sealed record WriteRound(Batch? Batch, bool IsSwitch, bool NeedsCopy, TaskCompletionSource<bool>? Waiting)
     {
         public bool NeedsCopy { get; set; } = NeedsCopy;
     }

@@ -32,8 +32,8 @@ internal ref struct LineFields
     ];
 
     private readonly ReadOnlySpan<byte> _json;
-    private readonly List<byte>? _beyondEntry;
-    private Places _values;
+    private readonly List<byte>? _extraFields;
+    private FieldRanges _values;
 
     /// <param name="json">An object, from its first brace to its last.</param>
     /// <exception cref="JsonException">It is not JSON.</exception>
@@ -58,8 +58,8 @@ internal ref struct LineFields
             if (field > LineField.Value)
             {
                 // White space is preserved, because members compare entries by a hash of these bytes.
-                (_beyondEntry ??= []).Add(_beyondEntry.Count == 0 ? (byte)'{' : (byte)',');
-                _beyondEntry.AddRange(json[start..end]);
+                (_extraFields ??= []).Add(_extraFields.Count == 0 ? (byte)'{' : (byte)',');
+                _extraFields.AddRange(json[start..end]);
             }
             else
             {
@@ -80,7 +80,7 @@ internal ref struct LineFields
     public bool IsAmbiguous { get; }
 
     /// <summary>Gets all fields other than the standard fields of an entry, as a JSON object; null for none.</summary>
-    public readonly byte[]? BeyondEntry => _beyondEntry is null ? null : [.. _beyondEntry, (byte)'}'];
+    public readonly byte[]? ExtraFields => _extraFields is null ? null : [.. _extraFields, (byte)'}'];
 
     public readonly bool Has(LineField field) => !Raw(field).IsEmpty;
 
@@ -127,7 +127,7 @@ internal ref struct LineFields
     }
 
     [InlineArray((int)LineField.Unknown + 1)]
-    private struct Places
+    private struct FieldRanges
     {
         private Range _first;
     }

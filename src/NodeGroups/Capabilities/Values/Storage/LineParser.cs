@@ -41,7 +41,7 @@ internal static class LineParser
         return fields.Has(LineField.Key) ? ParseEntry(fields)
             : fields.Has(LineField.Format) ? new HeaderLine(ReadCluster(fields), Encoding.UTF8.GetString(json))
             : fields.Has(LineField.Forgotten) ? ParseForgotten(fields, json)
-            : (StoredLine?)ParseLineage(fields) ?? new LaterLine(Encoding.UTF8.GetString(json));
+            : (StoredLine?)ParseLineage(fields) ?? new UnknownLine(Encoding.UTF8.GetString(json));
     }
 
     private static EntryLine? ParseEntry(in LineFields fields)
@@ -55,13 +55,13 @@ internal static class LineParser
             return null;
         }
 
-        ValueEntry entry = new(new EntryKey(map, key), stamp, writer, value, fields.BeyondEntry);
+        ValueEntry entry = new(new EntryKey(map, key), stamp, writer, value, fields.ExtraFields);
         return entry.IsValid && !entry.Key.IsTags ? new EntryLine(group, entry) : null;
     }
 
     private static ForgottenLine? ParseForgotten(in LineFields fields, ReadOnlySpan<byte> json) =>
         !fields.IsAmbiguous && ReadGroup(fields) is { } group && ReadStamp(fields, LineField.Forgotten) is { } stamp
-            ? new ForgottenLine(group, stamp, fields.Count > 2 ? new LaterLine(Encoding.UTF8.GetString(json)) : null)
+            ? new ForgottenLine(group, stamp, fields.Count > 2 ? new UnknownLine(Encoding.UTF8.GetString(json)) : null)
             : null;
 
     private static LineageLine? ParseLineage(in LineFields fields)

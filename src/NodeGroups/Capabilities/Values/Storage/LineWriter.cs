@@ -17,7 +17,7 @@ internal static class LineWriter
     public const int PrefixBytes = 9;
 
     /// <summary>The size of a tombstone's line without its group, map and key.</summary>
-    private const int MarkBytes = 111;
+    private const int TombstoneBytes = 111;
 
     /// <summary>The size of <c>,"value":""</c>.</summary>
     private const int ValueFieldBytes = 11;
@@ -27,9 +27,9 @@ internal static class LineWriter
 
     /// <summary>Returns the size of an entry's line.</summary>
     public static int SizeOf(GroupName group, ValueEntry entry) =>
-        MarkBytes + group.Value.Length + entry.Key.Map.Length + SizeOfText(Encoding.UTF8.GetBytes(entry.Key.Key))
-        + (entry.IsMark ? 0 : ValueFieldBytes + SizeOfText(entry.Value))
-        + Math.Max(0, entry.LaterFields.Length - 1);
+        TombstoneBytes + group.Value.Length + entry.Key.Map.Length + SizeOfText(Encoding.UTF8.GetBytes(entry.Key.Key))
+        + (entry.IsTombstone ? 0 : ValueFieldBytes + SizeOfText(entry.Value))
+        + Math.Max(0, entry.UnknownFields.Length - 1);
 
     /// <summary>Adds a line at the end of a buffer.</summary>
     public static void Write(MemoryStream output, StoredLine line)
@@ -51,19 +51,19 @@ internal static class LineWriter
             case HeaderLine header:
                 WriteRaw(output, header.Json);
                 break;
-            case LaterLine later:
+            case UnknownLine later:
                 WriteRaw(output, later.Json);
                 break;
             default:
                 throw new UnreachableException();
         }
 
-        Seal(output.GetBuffer().AsSpan(start..(int)output.Length));
+        WriteChecksum(output.GetBuffer().AsSpan(start..(int)output.Length));
         output.WriteByte((byte)'\n');
     }
 
     /// <summary>Sets the checksum of a line, which comes without its line feed.</summary>
-    public static void Seal(Span<byte> line) =>
+    public static void WriteChecksum(Span<byte> line) =>
         Checksum.Compute(line[PrefixBytes..]).TryFormat(line, out _, "x8", CultureInfo.InvariantCulture);
 
     private static void WriteEntry(MemoryStream output, GroupName group, ValueEntry entry)
@@ -78,7 +78,7 @@ internal static class LineWriter
             WriteText(output, value);
         }
 
-        if (entry.LaterFields is [_, _, ..] later)
+        if (entry.UnknownFields is [_, _, ..] later)
         {
             output.WriteByte((byte)',');
             output.Write(later.AsSpan(1..^1));

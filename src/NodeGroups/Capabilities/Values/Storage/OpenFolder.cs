@@ -34,7 +34,7 @@ internal sealed class OpenFolder : IDisposable
             (string Name, IDiskFile File, FileScan Scan)[] files = ReadFiles(cluster, take);
             HeaderLine header = _header ?? HeaderLine.Of(cluster);
             Files = new FilePair(new(files[0].File, files[0].Scan, header), new(files[1].File, files[1].Scan, header));
-            Aside = new AsideFolder(
+            Aside = new QuarantineFolder(
                 disk, Path.Combine(_path, "aside"), [.. files.Select(static one => (one.Name, one.File))]);
             IsDamaged = files.Any(static one => one.Scan.DamagedLines > 0);
         }
@@ -59,7 +59,7 @@ internal sealed class OpenFolder : IDisposable
 
     public FilePair Files { get; }
 
-    public AsideFolder Aside { get; }
+    public QuarantineFolder Aside { get; }
 
     /// <summary>Gets whether a file had a damaged line.</summary>
     public bool IsDamaged { get; }
@@ -179,9 +179,9 @@ internal sealed class OpenFolder : IDisposable
             StorageLog.Damaged(_logger, file, scan.DamagedLines, scan.FirstDamagedLine);
         }
 
-        if (scan.CutBytes > 0)
+        if (scan.TornBytes > 0)
         {
-            StorageLog.CutOff(_logger, file, scan.CutBytes);
+            StorageLog.CutOff(_logger, file, scan.TornBytes);
         }
     }
 

@@ -12,5 +12,5 @@ internal sealed record StoreLimits
     public long StateBytes { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>Gets the number of tombstones that a group keeps.</summary>
-    public int Marks { get; init; } = ValueLimits.Marks;
+    public int Tombstones { get; init; } = ValueLimits.Tombstones;
 }

@@ -12,9 +12,9 @@ internal sealed class StoredGroup(GroupName name)
 {
     private readonly Dictionary<EntryKey, ValueEntry> _entries = [];
     private readonly HashSet<ValueEntry> _unwritten = [];
-    private readonly SortedSet<ValueEntry> _marks = new(Comparer<ValueEntry>.Create(ByAge));
-    private ulong _forgotten;
-    private ulong _writtenForgotten;
+    private readonly SortedSet<ValueEntry> _tombstones = new(Comparer<ValueEntry>.Create(ByAge));
+    private ulong _prunedStamp;
+    private ulong _writtenPrunedStamp;
     private LineageLine? _lineage;
     private ulong _writtenRevision;
 
@@ -26,18 +26,18 @@ internal sealed class StoredGroup(GroupName name)
     public int UnwrittenCount => _unwritten.Count;
 
     public bool IsWritten =>
-        _unwritten.Count == 0 && _writtenForgotten == _forgotten && IsLineageWritten && !HasOutdatedLines;
+        _unwritten.Count == 0 && _writtenPrunedStamp == _prunedStamp && IsLineageWritten && !HasOutdatedLines;
 
     /// <summary>Gets or sets whether the files still contain discarded lines of this group. Until they are gone, no new
     /// line may be added: after a crash, its stamp would make the discarded lines look current.</summary>
     public bool HasOutdatedLines { get; set; }
 
     /// <summary>Gets or sets whether the latest backup of the files contains all entries of this group.</summary>
-    public bool IsAside { get; set; }
+    public bool IsBackedUp { get; set; }
 
     /// <summary>Gets or sets the lines that were not discarded. They are written by the switch that removes the
     /// discarded lines.</summary>
-    public List<StoredLine> Spared { get; set; } = [];
+    public List<StoredLine> KeptLines { get; set; } = [];
 
     private bool IsLineageWritten => _lineage is null || _lineage.Revision == _writtenRevision;
 
@@ -57,10 +57,10 @@ internal sealed class StoredGroup(GroupName name)
 
         _entries.Add(entry.Key, entry);
         Bytes += LineWriter.SizeOf(name, entry);
-        IsAside = false;
-        if (entry.IsMark)
+        IsBackedUp = false;
+        if (entry.IsTombstone)
         {
-            _marks.Add(entry);
+            _tombstones.Add(entry);
         }
 
         if (!isWritten)
@@ -69,8 +69,8 @@ internal sealed class StoredGroup(GroupName name)
         }
     }
 
-    /// <summary>Raises <see cref="ValueTable.Forgotten"/>.</summary>
-    public void Forget(ulong stamp) => _forgotten = Math.Max(_forgotten, stamp);
+    /// <summary>Raises <see cref="ValueTable.PrunedStamp"/>.</summary>
+    public void RaisePrunedStamp(ulong stamp) => _prunedStamp = Math.Max(_prunedStamp, stamp);
 
     public void SetLineage(ValueLineage lineage)
     {
@@ -95,7 +95,7 @@ internal sealed class StoredGroup(GroupName name)
         return new(
             [.. _entries.Values.OrderBy(static entry => entry.Key)],
             newest,
-            _forgotten,
+            _prunedStamp,
             _lineage?.Lineage.EndAt(newest));
     }
 
@@ -113,7 +113,7 @@ internal sealed class StoredGroup(GroupName name)
             // The remaining entries cover no complete era, so their lineage is empty. With a null lineage, only their
             // stamps would be used to decide whether they are outdated.
             rest._lineage = new LineageLine(name, Revision: 1, ValueLineage.Empty);
-            rest.Spared = rest.ToLines(isWhole: true);
+            rest.KeptLines = rest.ToLines(isWhole: true);
         }
 
         return rest;
@@ -125,10 +125,10 @@ internal sealed class StoredGroup(GroupName name)
     public List<StoredLine> ToLines(bool isWhole)
     {
         IEnumerable<ValueEntry> entries = isWhole ? _entries.Values : _unwritten;
-        List<StoredLine> lines = [.. entries.Order(_marks.Comparer).Select(entry => new EntryLine(name, entry))];
-        if (_forgotten > (isWhole ? 0 : _writtenForgotten))
+        List<StoredLine> lines = [.. entries.Order(_tombstones.Comparer).Select(entry => new EntryLine(name, entry))];
+        if (_prunedStamp > (isWhole ? 0 : _writtenPrunedStamp))
         {
-            lines.Add(new ForgottenLine(name, _forgotten));
+            lines.Add(new ForgottenLine(name, _prunedStamp));
         }
 
         if (_lineage is not null && (isWhole || !IsLineageWritten))
@@ -148,7 +148,7 @@ internal sealed class StoredGroup(GroupName name)
         }
         else if (line is ForgottenLine forgotten)
         {
-            _writtenForgotten = Math.Max(_writtenForgotten, forgotten.Stamp);
+            _writtenPrunedStamp = Math.Max(_writtenPrunedStamp, forgotten.Stamp);
         }
         else if (line is LineageLine lineage)
         {
@@ -159,12 +159,12 @@ internal sealed class StoredGroup(GroupName name)
     /// <summary>Prunes the oldest tombstones.</summary>
     /// <param name="limit">The number to keep.</param>
     /// <param name="keepsUnwritten">Whether to stop at a tombstone that the files lack.</param>
-    public void DropMarks(int limit, bool keepsUnwritten)
+    public void PruneTombstones(int limit, bool keepsUnwritten)
     {
-        while (_marks.Count > limit && _marks.Min is { } oldest && !(keepsUnwritten && _unwritten.Contains(oldest)))
+        while (_tombstones.Count > limit && _tombstones.Min is { } oldest && !(keepsUnwritten && _unwritten.Contains(oldest)))
         {
             Remove(oldest);
-            Forget(oldest.Stamp);
+            RaisePrunedStamp(oldest.Stamp);
         }
     }
 
@@ -175,7 +175,7 @@ internal sealed class StoredGroup(GroupName name)
     {
         _entries.Remove(entry.Key);
         _unwritten.Remove(entry);
-        _marks.Remove(entry);
+        _tombstones.Remove(entry);
         Bytes -= LineWriter.SizeOf(name, entry);
     }
 }

@@ -12,7 +12,7 @@ internal sealed record EntryLine(GroupName Group, ValueEntry Entry) : StoredLine
 /// <param name="Group">The group.</param>
 /// <param name="Stamp">The stamp.</param>
 /// <param name="Later">The whole line if it has unknown fields; otherwise null.</param>
-internal sealed record ForgottenLine(GroupName Group, ulong Stamp, LaterLine? Later = null) : StoredLine;
+internal sealed record ForgottenLine(GroupName Group, ulong Stamp, UnknownLine? Later = null) : StoredLine;
 
 /// <summary>A line of a data folder that holds a group's <see cref="ValueLineage"/>. The greatest revision
 /// wins.</summary>
@@ -32,4 +32,4 @@ internal sealed record HeaderLine(string? Cluster, string Json) : StoredLine
 }
 
 /// <summary>A line of a data folder that only a later version understands. It is preserved unchanged.</summary>
-internal sealed record LaterLine(string Json) : StoredLine;
+internal sealed record UnknownLine(string Json) : StoredLine;

@@ -24,14 +24,14 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
 
     /// <summary>Gets whether another program has deleted, replaced or resized the file, which makes it
     /// unusable.</summary>
-    public bool IsDisturbed { get; private set; }
+    public bool IsChangedExternally { get; private set; }
 
     /// <summary>Appends all lines or none. Afterwards the file ends with a complete line, even if the list is
     /// empty.</summary>
     public async Task AppendAsync(IReadOnlyList<StoredLine> lines)
     {
         // Check first, because writing past the end of a shortened file would restore the expected size.
-        ThrowIfDisturbed(_needsTruncation ? file.Length < Length : file.Length != Length);
+        ThrowIfChangedExternally(_needsTruncation ? file.Length < Length : file.Length != Length);
         await TruncateAsync().ConfigureAwait(false);
         try
         {
@@ -47,7 +47,7 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
             throw;
         }
 
-        ThrowIfDisturbed(file.FindLengthAtPath() != Length);
+        ThrowIfChangedExternally(file.FindLengthAtPath() != Length);
     }
 
     /// <summary>Truncates the file to a header. Even if this fails, the old lines no longer count as valid.</summary>
@@ -57,11 +57,11 @@ internal sealed class ValueFile(IDiskFile file, FileScan scan, HeaderLine header
         return AppendAsync([]);
     }
 
-    private void ThrowIfDisturbed(bool isDisturbed)
+    private void ThrowIfChangedExternally(bool isChanged)
     {
-        if (isDisturbed)
+        if (isChanged)
         {
-            IsDisturbed = true;
+            IsChangedExternally = true;
             throw new IOException("Another program deleted, replaced or changed the files in the data folder.");
         }
     }

@@ -39,7 +39,7 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
     private async Task<bool> TryAsync(TimeSpan pause)
     {
         List<Member> incomplete = [];
-        (ulong Forgotten, ValueLineage? Lineage) witness = (copy.Forgotten, copy.LineageWithStored);
+        (ulong Forgotten, ValueLineage? Lineage) witness = (copy.PrunedStamp, copy.LineageWithStored);
         bool mayFound = true;
         int queries = 0;
         foreach (Member member in peers.Choose(prefersConnected: pause == s_firstPause))
@@ -58,9 +58,9 @@ internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake in
                     return true;
                 case ComparisonAnswer.Incomplete:
                     incomplete.Add(member);
-                    if (reply.Forgotten > witness.Forgotten)
+                    if (reply.PrunedStamp > witness.Forgotten)
                     {
-                        witness = (reply.Forgotten, reply.Lineage);
+                        witness = (reply.PrunedStamp, reply.Lineage);
                     }
 
                     mayFound &= pause >= s_foundingPause && Outranks(member, reply.NewestStored);

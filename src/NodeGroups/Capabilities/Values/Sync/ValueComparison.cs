@@ -13,12 +13,12 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     /// forever.</summary>
     private const int SummaryLimit = 1 << 18;
 
-    private static readonly CallOptions s_patientOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
+    private static readonly CallOptions s_transferOptions = new() { Timeout = TimeSpan.FromSeconds(10) };
 
     private bool _hasRefused;
 
     /// <summary>Gets whether the member has sent its first page.</summary>
-    public bool HasAnswered { get; private set; }
+    public bool HasReplied { get; private set; }
 
     /// <summary>Gets whether either side has taken an entry.</summary>
     public bool HasChanged { get; private set; }
@@ -28,11 +28,11 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
 
     /// <summary>Runs the comparison.</summary>
     /// <param name="purpose">The reason for the comparison.</param>
-    /// <param name="forgotten">The greatest stamp of a pruned tombstone that other members have reported.</param>
-    /// <param name="witness">The lineage of the member that has reported it.</param>
+    /// <param name="prunedStamp">The greatest stamp of a pruned tombstone that other members have reported.</param>
+    /// <param name="prunedLineage">The lineage of the member that has reported it.</param>
     /// <returns>The member's last reply; null if it has failed to answer.</returns>
     public async Task<CompareReply?> RunAsync(
-        ComparisonPurpose purpose, ulong forgotten = 0, ValueLineage? witness = null)
+        ComparisonPurpose purpose, ulong prunedStamp = 0, ValueLineage? prunedLineage = null)
     {
         // Both lineages are captured at the first page, because entries that arrive later may be skipped.
         ValueLineage own = ValueLineage.Empty;
@@ -43,7 +43,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
             ValueLineage lineage = copy.Lineage;
             ulong[] sums = copy.IsEmpty ? [] : copy.Read(static table => table.Sums.ToArray());
             CompareRequest request =
-                new(copy.Group, purpose, Math.Max(forgotten, copy.Forgotten), sums, after, lineage.Hash, witness);
+                new(copy.Group, purpose, Math.Max(prunedStamp, copy.PrunedStamp), sums, after, lineage.Hash, prunedLineage);
             CompareReply? page = await peers.CallAsync(member, ValueMethods.Compare, request, PageOptionsFor(purpose))
                 .ConfigureAwait(false);
             if (page is not { Answer: ComparisonAnswer.Compared })
@@ -51,7 +51,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
                 return page;
             }
 
-            if (purpose == ComparisonPurpose.FirstCopy && copy.AdmitStored(page.Forgotten, page.Lineage))
+            if (purpose == ComparisonPurpose.FirstCopy && copy.AdmitStored(page.PrunedStamp, page.Lineage))
             {
                 // The checksums did not include the stored entries, so request the page again.
                 continue;
@@ -62,8 +62,8 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
                 (own, theirs) = (lineage, page.Lineage);
             }
 
-            HasAnswered = true;
-            copy.Forget(page.Forgotten);
+            HasReplied = true;
+            copy.RaisePrunedStamp(page.PrunedStamp);
             EntryKey? last = page is { HasMore: true, Summaries: [.., var final] } ? final.Key : null;
             if (page.Buckets != 0 && !await ExchangeAsync(page, after, last, purpose).ConfigureAwait(false))
             {
@@ -91,7 +91,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
             copy.OnCaughtUp();
             if (theirs is not null)
             {
-                copy.Inherit(theirs);
+                copy.InheritLineage(theirs);
             }
         }
 
@@ -104,7 +104,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     /// <summary>A hand-over needs a longer timeout, because its request may be queued behind entries that the member is
     /// fetching.</summary>
     private CallOptions PageOptionsFor(ComparisonPurpose purpose) =>
-        purpose == ComparisonPurpose.HandOver ? s_patientOptions : peers.Partners.QueryOptions;
+        purpose == ComparisonPurpose.HandOver ? s_transferOptions : peers.Partners.QueryOptions;
 
     /// <summary>Exchanges the differences among the keys of a page.</summary>
     /// <param name="page">The page.</param>
@@ -154,7 +154,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
     private async Task<bool> SendAsync(MergeRequest request)
     {
         MergeReply? reply =
-            await peers.CallAsync(member, ValueMethods.Merge, request, s_patientOptions).ConfigureAwait(false);
+            await peers.CallAsync(member, ValueMethods.Merge, request, s_transferOptions).ConfigureAwait(false);
         HasChanged |= reply is { HasChanged: true };
         IsKept &= reply is { IsKept: true };
         return reply is not null;
@@ -168,7 +168,7 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
             List<EntryKey> batch =
                 EntryWire.TakeFitting(keys.Skip(answered), EntryWire.SizeOf, peers.BatchBytes, out _);
             GetReply? reply = await peers
-                .CallAsync(member, ValueMethods.Get, new GetRequest(copy.Group, batch), s_patientOptions)
+                .CallAsync(member, ValueMethods.Get, new GetRequest(copy.Group, batch), s_transferOptions)
                 .ConfigureAwait(false);
             if (reply is null || reply.Answered == 0 || reply.Answered > batch.Count)
             {

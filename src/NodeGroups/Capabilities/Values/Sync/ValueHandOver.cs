@@ -10,7 +10,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
     /// <summary>Without a limit, each node would connect to all others when a large cluster shuts down.</summary>
     private const int MemberLimit = 64;
 
-    private static readonly TimeSpan s_answerTime = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_replyTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly NodeContext _context = peers.Context;
     private readonly OrderedDictionary<NodeId, Attempt> _attempts = [];
@@ -27,7 +27,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
         while (true)
         {
             // A second transfer would only slow the first one down.
-            if (!running.Exists(static attempt => attempt.Comparison.HasAnswered) && StartNext() is { } next)
+            if (!running.Exists(static attempt => attempt.Comparison.HasReplied) && StartNext() is { } next)
             {
                 running.Add(next);
             }
@@ -42,12 +42,12 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
             }
 
             Task any = Task.WhenAny(running.Select(static attempt => attempt.Reply));
-            await any.WaitAsync(left < s_answerTime ? left : s_answerTime, time, CancellationToken.None)
+            await any.WaitAsync(left < s_replyTimeout ? left : s_replyTimeout, time, CancellationToken.None)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             foreach (Attempt ended in running.FindAll(static attempt => attempt.Reply.IsCompleted))
             {
                 running.Remove(ended);
-                if (ended.IsConfirmed is null && time.GetElapsedTime(ended.Started) >= limit)
+                if (ended.IsAcked is null && time.GetElapsedTime(ended.Started) >= limit)
                 {
                     // A call timed out on a saturated link. Allow another attempt, which sends only the remaining
                     // entries.
@@ -55,7 +55,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
                 }
             }
 
-            if (_attempts.Values.Any(static attempt => attempt.IsConfirmed == true))
+            if (_attempts.Values.Any(static attempt => attempt.IsAcked == true))
             {
                 return true;
             }
@@ -83,7 +83,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
         bool Continues(Member member) => member.Id != _context.Id && !(_context.IsStopping && HasDeclined(member));
     }
 
-    private bool HasDeclined(Member member) => _attempts.GetValueOrDefault(member.Id)?.IsConfirmed == false;
+    private bool HasDeclined(Member member) => _attempts.GetValueOrDefault(member.Id)?.IsAcked == false;
 
     private Attempt? StartNext()
     {
@@ -102,7 +102,7 @@ internal sealed class ValueHandOver(ValuePeers peers, ValueCopy copy, ValueIntak
     private sealed record Attempt(NodeId Member, long Started, ValueComparison Comparison, Task<CompareReply?> Reply)
     {
         /// <summary>Gets whether the member has the entries and stays; null if it has not responded.</summary>
-        public bool? IsConfirmed => Reply is { IsCompletedSuccessfully: true, Result: { } reply }
+        public bool? IsAcked => Reply is { IsCompletedSuccessfully: true, Result: { } reply }
             ? reply.Answer == ComparisonAnswer.Compared && Comparison.IsKept
             : null;
     }

@@ -5,18 +5,18 @@ namespace NodeGroups.Values;
 
 /// <summary>Selects and calls the other members of a group to exchange shared values. It skips members whose version
 /// does not support them. Thread-safe.</summary>
-internal sealed class ValuePeers(NodeContext context, GroupState group, ValueReport report)
+internal sealed class ValuePeers(NodeContext context, GroupState group, ValueDiagnostics report)
 {
     private const int BatchLimit = 64 * 1024;
 
     /// <summary>The longest gap between two steps of a transfer. It equals the timeout of a call that carries
     /// entries.</summary>
-    private static readonly TimeSpan s_copyStep = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_progressTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
 
     /// <summary>The members whose version does not support shared values.</summary>
-    private readonly HashSet<NodeId> _older = [];
+    private readonly HashSet<NodeId> _unsupported = [];
     private long? _copiedAt;
 
     public NodeContext Context => context;
@@ -36,7 +36,7 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         {
             lock (_lock)
             {
-                return _copiedAt is { } at && context.Options.TimeProvider.GetElapsedTime(at) < s_copyStep;
+                return _copiedAt is { } at && context.Options.TimeProvider.GetElapsedTime(at) < s_progressTimeout;
             }
         }
     }
@@ -54,7 +54,7 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
     {
         lock (_lock)
         {
-            return member.Id != context.Id && !_older.Contains(member.Id);
+            return member.Id != context.Id && !_unsupported.Contains(member.Id);
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         catch (CallFailedException exception)
             when (exception.Error.Reason is CallResult.UnknownMethod or CallResult.UnknownService)
         {
-            OnOlder(member);
+            OnUnsupported(member);
         }
         catch (Exception exception)
             when (exception is CallFailedException or ObjectDisposedException or ArgumentException)
@@ -85,13 +85,13 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueRep
         return null;
     }
 
-    private void OnOlder(Member member)
+    private void OnUnsupported(Member member)
     {
         GroupView view = group.View;
         lock (_lock)
         {
-            _older.RemoveWhere(id => !view.Contains(id));
-            _older.Add(member.Id);
+            _unsupported.RemoveWhere(id => !view.Contains(id));
+            _unsupported.Add(member.Id);
         }
     }
 }

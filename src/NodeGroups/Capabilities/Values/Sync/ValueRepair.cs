@@ -20,7 +20,7 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
 
     /// <summary>The maximum jitter per member of the group, so that the members do not all compare with a returning
     /// member at once.</summary>
-    private static readonly TimeSpan s_spreadPerMember = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan s_jitterPerMember = TimeSpan.FromMilliseconds(5);
 
     private readonly NodeContext _context = peers.Context;
     private readonly LoopLock _lock = new();
@@ -29,12 +29,12 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
     private readonly List<Member> _arrivals = [];
     private TaskCompletionSource _reunited = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private bool _hasFailed;
+    private bool _hasLastComparisonFailed;
 
     /// <summary>Gets the shortest interval between comparisons. It grows with the group, because the members' tags are
     /// compared too.</summary>
     private TimeSpan ShortestPause =>
-        TimeSpan.Max(s_shortestPause, peers.Group.View.Members.Count * s_spreadPerMember);
+        TimeSpan.Max(s_shortestPause, peers.Group.View.Members.Count * s_jitterPerMember);
 
     /// <summary>Records members that joined or returned. The node's loop calls it.</summary>
     public void OnViewChanged(GroupViewChange change, IReadOnlyList<Member> returned)
@@ -77,7 +77,7 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
             bool isReunited = _reunited.Task.IsCompleted;
             if (isReunited)
             {
-                TimeSpan spread = peers.Group.View.Members.Count * s_spreadPerMember;
+                TimeSpan spread = peers.Group.View.Members.Count * s_jitterPerMember;
                 await Task.Delay(spread * _context.Runtime.Random.NextDouble(), time, cancellationToken)
                     .ConfigureAwait(false);
                 using (_lock.EnterScope())
@@ -110,13 +110,13 @@ internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake 
             }
         }
 
-        return copy.IsEmpty ? null : peers.Partners.ChooseForRepair(peers.KeepsValues, _hasFailed);
+        return copy.IsEmpty ? null : peers.Partners.ChooseForRepair(peers.KeepsValues, _hasLastComparisonFailed);
     }
 
     private async Task<bool> CompareAsync(Member member)
     {
         ValueComparison comparison = new(peers, copy, intake, member);
-        _hasFailed = await comparison.RunAsync(ComparisonPurpose.Repair).ConfigureAwait(false) is null;
+        _hasLastComparisonFailed = await comparison.RunAsync(ComparisonPurpose.Repair).ConfigureAwait(false) is null;
         return comparison.HasChanged;
     }
 }

@@ -9,7 +9,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
     private const int EntriesBytes = 256 * 1024;
 
     /// <summary>The time after which a joining node that requests no page loses its slot.</summary>
-    private static readonly TimeSpan s_idleLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_idleTimeout = TimeSpan.FromSeconds(2);
 
     private readonly NodeContext _context = peers.Context;
     private readonly Lock _lock = new();
@@ -19,7 +19,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
     private Dictionary<NodeId, long>? _joining;
     private volatile bool _isLeaving;
 
-    private bool Stays => !_isLeaving && !_context.IsStopping;
+    private bool IsStaying => !_isLeaving && !_context.IsStopping;
 
     /// <summary>Sets whether this node is leaving the group. A leaving node does not acknowledge entries as
     /// kept.</summary>
@@ -37,13 +37,13 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
         MergeCounts counts = intake.Merge(request.Entries, isGossip);
         if (request.Lineage is { } lineage)
         {
-            copy.Inherit(lineage);
+            copy.InheritLineage(lineage);
         }
 
         bool isStored = !isGossip && counts.Refused == 0 && await copy.FlushAsync().ConfigureAwait(false);
 
         // Check after the merge: entries that arrived before the node started leaving are included in its hand-over.
-        bool isKept = counts.Refused == 0 && Stays;
+        bool isKept = counts.Refused == 0 && IsStaying;
         return new MergeReply(isKept, isStored, HasChanged: counts.Taken > 0);
     }
 
@@ -55,26 +55,26 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
         }
 
         // A caller of version 0.1.1443 would treat equal copies as an acknowledgement.
-        if (request.Purpose == ComparisonPurpose.HandOver && !Stays)
+        if (request.Purpose == ComparisonPurpose.HandOver && !IsStaying)
         {
             return Decline(ComparisonAnswer.Busy);
         }
 
         if (request.Purpose == ComparisonPurpose.Founding)
         {
-            copy.AdmitStored(request.Forgotten, request.Witness);
+            copy.AdmitStored(request.PrunedStamp, request.PrunedLineage);
         }
 
-        copy.Forget(request.Forgotten);
+        copy.RaisePrunedStamp(request.PrunedStamp);
         ValueLineage lineage = copy.Lineage;
         ulong buckets = copy.Read(table => FindDifferences(table.Sums, request.Sums));
-        bool needsPlace = request.Purpose == ComparisonPurpose.FirstCopy && !copy.IsEmpty;
-        if (needsPlace && !TakePlace(caller, isFirstPage: request.After is null))
+        bool needsSlot = request.Purpose == ComparisonPurpose.FirstCopy && !copy.IsEmpty;
+        if (needsSlot && !TryTakeSlot(caller, isFirstPage: request.After is null))
         {
             return Decline(ComparisonAnswer.Busy);
         }
 
-        if (needsPlace)
+        if (needsSlot)
         {
             peers.OnCopying();
         }
@@ -85,14 +85,14 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
             static summary => EntryWire.SizeOf(summary.Key),
             peers.BatchBytes,
             out hasMore));
-        if (needsPlace && !hasMore)
+        if (needsSlot && !hasMore)
         {
-            ReleasePlace(caller);
+            ReleaseSlot(caller);
         }
 
         bool sendsLineage = request.Purpose == ComparisonPurpose.FirstCopy || request.LineageHash != lineage.Hash;
         return new CompareReply(
-            ComparisonAnswer.Compared, copy.NewestStored, copy.Forgotten, buckets, summaries, hasMore)
+            ComparisonAnswer.Compared, copy.NewestStored, copy.PrunedStamp, buckets, summaries, hasMore)
         {
             Lineage = sendsLineage ? lineage : null,
         };
@@ -121,17 +121,17 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
     }
 
     private CompareReply Decline(ComparisonAnswer answer) => new(
-        answer, copy.NewestStored, copy.Forgotten, Buckets: 0, Summaries: [], HasMore: false, copy.LineageWithStored);
+        answer, copy.NewestStored, copy.PrunedStamp, Buckets: 0, Summaries: [], HasMore: false, copy.LineageWithStored);
 
     /// <summary>Limits how many joining nodes fetch their first copy at once. Each node that finishes becomes another
     /// source for the waiting nodes.</summary>
-    private bool TakePlace(NodeId caller, bool isFirstPage)
+    private bool TryTakeSlot(NodeId caller, bool isFirstPage)
     {
         TimeProvider time = _context.Options.TimeProvider;
         lock (_lock)
         {
             _joining ??= [];
-            foreach ((NodeId idle, _) in _joining.Where(place => time.GetElapsedTime(place.Value) > s_idleLimit))
+            foreach ((NodeId idle, _) in _joining.Where(slot => time.GetElapsedTime(slot.Value) > s_idleTimeout))
             {
                 _joining.Remove(idle);
             }
@@ -146,7 +146,7 @@ internal sealed class ValueServer(ValuePeers peers, ValueCopy copy, ValueIntake 
         }
     }
 
-    private void ReleasePlace(NodeId caller)
+    private void ReleaseSlot(NodeId caller)
     {
         lock (_lock)
         {

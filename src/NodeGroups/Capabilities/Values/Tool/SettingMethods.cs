@@ -7,7 +7,7 @@ namespace NodeGroups.Runtime;
 /// tool. Versions up to 0.1.1443 lack them.</summary>
 internal static class SettingMethods
 {
-    /// <summary>Gets the method for <see cref="ISettingJudge.Summarize"/>. Its argument says whether the refusals are
+    /// <summary>Gets the method for <see cref="ISettingValidator.Summarize"/>. Its argument says whether the refusals are
     /// wanted.</summary>
     public static RpcMethod<bool, SettingSummary> Summarize { get; } = RpcMethod.Create(
         "nodegroups.values.settings.summarize",
@@ -26,19 +26,19 @@ internal static class SettingMethods
         static () => ValueToolJson.Default.SettingEffect);
 
     /// <summary>Registers the handlers. A node that shares no sections does not serve these methods.</summary>
-    public static void Register(NodeContext context, ValueReport report, ISettingJudge judge)
+    public static void Register(NodeContext context, ValueDiagnostics report, ISettingValidator validator)
     {
         HandlerTable handlers = context.Dispatcher.Handlers;
         LibraryHandlers.Add(
             handlers,
             Summarize,
-            wantsRefusals => wantsRefusals ? judge.Summarize() : judge.Summarize() with { Refused = [] },
+            wantsRefusals => wantsRefusals ? validator.Summarize() : validator.Summarize() with { Refused = [] },
             context.MembersAndTools);
         LibraryHandlers.Add(
             handlers,
             Preview,
             async (edit, _, cancellationToken) => edit.IsWithinLimits()
-                ? await judge.PreviewAsync(edit.Key, edit.Value, cancellationToken).ConfigureAwait(false)
+                ? await validator.PreviewAsync(edit.Key, edit.Value, cancellationToken).ConfigureAwait(false)
                 : throw new CallRefusedException(
                     CallResult.BadArgument,
                     $"The setting's key or value is too long. A key can have at most {ValueLimits.KeyBytes} bytes, and "
@@ -48,8 +48,8 @@ internal static class SettingMethods
             handlers,
             Explain,
             async (key, _, cancellationToken) =>
-                new SettingEffect(await judge.ExplainAsync(key, cancellationToken).ConfigureAwait(false), [], []),
+                new SettingEffect(await validator.ExplainAsync(key, cancellationToken).ConfigureAwait(false), [], []),
             context.MembersAndTools);
-        report.Settings = judge;
+        report.Settings = validator;
     }
 }

@@ -9,7 +9,7 @@ internal sealed class SettingSharers(NodeContext context, GroupValues all)
     /// <summary>The most members that are queried: in a large cluster, each may need a new connection.</summary>
     private const int MemberLimit = 32;
 
-    private static readonly CallOptions s_options = new() { Timeout = SettingInquiry.StepTimeout };
+    private static readonly CallOptions s_options = new() { Timeout = SettingPreview.StepTimeout };
 
     private readonly SettingSummary? _own = all.Copy.Report.Settings?.Summarize();
 
@@ -38,13 +38,13 @@ internal sealed class SettingSharers(NodeContext context, GroupValues all)
     public async Task<Dictionary<(string Key, DateTimeOffset Time), string>> FindRefusalsAsync()
     {
         Dictionary<(string, DateTimeOffset), string> refusals = [];
-        List<ValueEntry> unjudged = [.. all.Copy.ReadMap(ISettingJudge.Map)];
+        List<ValueEntry> uncovered = [.. all.Copy.ReadMap(ISettingValidator.Map)];
         if (_own is not null)
         {
             Add(context.Name, _own);
         }
 
-        if (unjudged.Count == 0)
+        if (uncovered.Count == 0)
         {
             return refusals;
         }
@@ -52,7 +52,7 @@ internal sealed class SettingSharers(NodeContext context, GroupValues all)
         await foreach ((Member member, SettingSummary summary) in QueryAsync(wantsRefusals: true).ConfigureAwait(false))
         {
             Add(member.Name, summary);
-            if (unjudged.Count == 0)
+            if (uncovered.Count == 0)
             {
                 break;
             }
@@ -62,7 +62,7 @@ internal sealed class SettingSharers(NodeContext context, GroupValues all)
 
         void Add(string member, SettingSummary summary)
         {
-            unjudged.RemoveAll(entry => summary.Concerns(entry.Key.Key));
+            uncovered.RemoveAll(entry => summary.Concerns(entry.Key.Key));
             foreach (RefusedSetting refused in summary.Refused.OfType<RefusedSetting>())
             {
                 refusals.TryAdd((refused.Key, refused.Time), $"{member}: {refused.Reason}");

@@ -20,12 +20,12 @@ internal static class ValuePages
     {
         // Read this first: if the copy becomes complete meanwhile, the page may still lack entries.
         bool isComplete = copy.IsComplete;
-        int room = Math.Min(PageLimit, context.Runtime.PayloadLimit)
+        int capacity = Math.Min(PageLimit, context.Runtime.PayloadLimit)
             - FieldBytes - (EscapedBytes * (context.Name.Length + ValueLimits.KeyBytes));
         if (query.Map is not { } map)
         {
             (ListedMap[] maps, bool hasMoreMaps) = query.Key is null
-                ? Take(ListMaps(copy, query.After), static listed => FieldBytes + listed.Map.Length, room)
+                ? Take(ListMaps(copy, query.After), static listed => FieldBytes + listed.Map.Length, capacity)
                 : throw new ArgumentException("A query for a key must also specify a map.", nameof(query));
             return new ValuePage(context.Name, isComplete, maps, [], hasMoreMaps ? maps[^1].Map : null);
         }
@@ -33,17 +33,17 @@ internal static class ValuePages
         ValueMap.ThrowIfInvalidName(map);
         IEnumerable<ValueEntry> found =
             query.Key is null ? copy.ReadMap(map).Where(entry => IsAfter(entry.Key.Key, query.After))
-            : copy.Find(new EntryKey(map, query.Key)) is { IsMark: false } only ? [only]
+            : copy.Find(new EntryKey(map, query.Key)) is { IsTombstone: false } only ? [only]
             : [];
         GroupView view = context.Node.All.View;
         (ListedValue[] values, bool hasMore) = Take(
-            found.Select(entry => Describe(entry, view) with { Refusal = findRefusal?.Invoke(entry) }), SizeOf, room);
+            found.Select(entry => Describe(entry, view) with { Refusal = findRefusal?.Invoke(entry) }), SizeOf, capacity);
         return new ValuePage(context.Name, isComplete, [], values, hasMore ? values[^1].Key : null);
     }
 
     private static IEnumerable<ListedMap> ListMaps(ValueCopy copy, string? after) =>
         copy.Read(static table => table.Entries.ToArray())
-            .Where(entry => !entry.IsMark && !ReservedNames.Contains(entry.Key.Map) && IsAfter(entry.Key.Map, after))
+            .Where(entry => !entry.IsTombstone && !ReservedNames.Contains(entry.Key.Map) && IsAfter(entry.Key.Map, after))
             .GroupBy(static entry => entry.Key.Map)
             .OrderBy(static map => map.Key, StringComparer.Ordinal)
             .Select(static map => new ListedMap(map.Key, map.Count(), map.Sum(static entry => (long)entry.Size)));
@@ -57,13 +57,13 @@ internal static class ValuePages
         + (EscapedBytes * (listed.Key.Length + listed.WriterName.Length + (listed.Refusal?.Length ?? 0)));
 
     /// <summary>Returns the first items that fit, and at least one, so that the reader always advances.</summary>
-    private static (T[] Items, bool HasMore) Take<T>(IEnumerable<T> items, Func<T, int> sizeOf, int room)
+    private static (T[] Items, bool HasMore) Take<T>(IEnumerable<T> items, Func<T, int> sizeOf, int capacity)
     {
         List<T> taken = [];
         foreach (T item in items)
         {
-            room -= sizeOf(item);
-            if (room < 0 && taken.Count > 0)
+            capacity -= sizeOf(item);
+            if (capacity < 0 && taken.Count > 0)
             {
                 return ([.. taken], true);
             }

@@ -57,7 +57,7 @@ internal static class ValueToolMethods
             context.MembersAndTools);
     }
 
-    private static bool HasSettings(GroupName group, string? map) => group == GroupName.All && map == ISettingJudge.Map;
+    private static bool HasSettings(GroupName group, string? map) => group == GroupName.All && map == ISettingValidator.Map;
 
     private static bool IsSetting(ValueEdit edit) => HasSettings(edit.Group, edit.Map) && edit.IsWithinLimits();
 
@@ -77,10 +77,10 @@ internal static class ValueToolMethods
         {
             throw new CallRefusedException(
                 CallResult.BadArgument,
-                $"Only shared settings can be checked. They are in the map '{ISettingJudge.Map}' of the group 'all'.");
+                $"Only shared settings can be checked. They are in the map '{ISettingValidator.Map}' of the group 'all'.");
         }
 
-        return await new SettingInquiry(context, all, edit).PreviewAsync(cancellationToken).ConfigureAwait(false)
+        return await new SettingPreview(context, all, edit).PreviewAsync(cancellationToken).ConfigureAwait(false)
             ?? new SettingEffect("No member that shares this section responded.", [], []);
     }
 
@@ -93,14 +93,14 @@ internal static class ValueToolMethods
             throw new CallRefusedException(CallResult.BadArgument, "The value is not valid JSON.");
         }
 
-        SettingInquiry? inquiry = IsSetting(edit) ? new SettingInquiry(context, values, edit) : null;
+        SettingPreview? inquiry = IsSetting(edit) ? new SettingPreview(context, values, edit) : null;
         if (inquiry is not null)
         {
             await inquiry.PreviewAsync(cancellationToken).ConfigureAwait(false);
         }
 
         bool isComplete = values.Copy.IsComplete;
-        bool hadValue = values.Copy.Find(new EntryKey(edit.Map, edit.Key)) is { IsMark: false };
+        bool hadValue = values.Copy.Find(new EntryKey(edit.Map, edit.Key)) is { IsTombstone: false };
         bool isNewMap = isComplete && !hadValue && edit.Value is not null && values.Copy.ReadMap(edit.Map).Length == 0;
         ValuePage? others = isNewMap ? ValuePages.Read(context, values.Copy, new ValueQuery(edit.Group)) : null;
         try

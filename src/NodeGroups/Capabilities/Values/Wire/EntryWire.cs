@@ -17,18 +17,18 @@ internal static class EntryWire
 
     /// <summary>Returns an upper bound for the size of an entry.</summary>
     public static int SizeOf(ValueEntry entry) =>
-        entry.Key.Map.Length + entry.Size + entry.LaterFields.Length + NumberBytes;
+        entry.Key.Map.Length + entry.Size + entry.UnknownFields.Length + NumberBytes;
 
     public static int SizeOf(ValueLineage? lineage) => sizeof(ulong) * (lineage?.Words.Length ?? 0);
 
     /// <summary>Returns the first items, as many as fit and at least one.</summary>
-    public static List<T> TakeFitting<T>(IEnumerable<T> items, Func<T, int> sizeOf, int room, out bool hasMore)
+    public static List<T> TakeFitting<T>(IEnumerable<T> items, Func<T, int> sizeOf, int capacity, out bool hasMore)
     {
         List<T> taken = [];
         foreach (T item in items)
         {
-            room -= sizeOf(item);
-            if (room < 0 && taken.Count > 0)
+            capacity -= sizeOf(item);
+            if (capacity < 0 && taken.Count > 0)
             {
                 hasMore = true;
                 return taken;
@@ -55,9 +55,9 @@ internal static class EntryWire
             Write(ref writer, entry.Key);
             writer.WriteWord(entry.Stamp);
             writer.WriteId(entry.Writer);
-            writer.WriteBoolean(entry.IsMark);
+            writer.WriteBoolean(entry.IsTombstone);
             writer.WriteBytes(entry.Value);
-            writer.WriteBytes(entry.LaterFields);
+            writer.WriteBytes(entry.UnknownFields);
         }
     }
 
@@ -94,14 +94,14 @@ internal static class EntryWire
     {
         entry = null!;
         if (!TryRead(ref reader, out EntryKey key) || !reader.TryReadWord(out ulong stamp)
-            || !reader.TryReadId(out NodeId writer) || !reader.TryReadBoolean(out bool isMark)
+            || !reader.TryReadId(out NodeId writer) || !reader.TryReadBoolean(out bool isTombstone)
             || !reader.TryReadSlice(out ReadOnlyMemory<byte> value)
-            || !reader.TryReadSlice(out ReadOnlyMemory<byte> laterFields))
+            || !reader.TryReadSlice(out ReadOnlyMemory<byte> unknownFields))
         {
             return false;
         }
 
-        entry = new ValueEntry(key, stamp, writer, isMark ? null : value.ToArray(), laterFields.ToArray());
+        entry = new ValueEntry(key, stamp, writer, isTombstone ? null : value.ToArray(), unknownFields.ToArray());
         return true;
     }
 }

@@ -48,26 +48,26 @@ internal sealed record MergeReply(bool IsKept, bool IsStored, bool HasChanged);
 /// <summary>Requests the next page of a comparison of two members' shared values.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Purpose">Why the caller compares.</param>
-/// <param name="Forgotten">The greatest stamp of a pruned tombstone that the caller knows of.</param>
+/// <param name="PrunedStamp">The greatest stamp of a pruned tombstone that the caller knows of.</param>
 /// <param name="Sums">The caller's <see cref="ValueTable.Sums"/>; none if it has no entry.</param>
 /// <param name="After">The last key of the page before; null for the first page.</param>
 /// <param name="LineageHash">The hash of the caller's lineage.</param>
-/// <param name="Witness">When a group is founded, the lineage of the member that reported <paramref name="Forgotten"/>,
+/// <param name="PrunedLineage">When a group is founded, the lineage of the member that reported <paramref name="PrunedStamp"/>,
 /// if any.</param>
 internal sealed record CompareRequest(
     GroupName Group,
     ComparisonPurpose Purpose,
-    ulong Forgotten,
+    ulong PrunedStamp,
     ulong[] Sums,
     EntryKey? After,
     ulong LineageHash = 0,
-    ValueLineage? Witness = null);
+    ValueLineage? PrunedLineage = null);
 
 /// <summary>One page of a comparison of shared values: summaries of the member's entries that may differ from the
 /// caller's.</summary>
 /// <param name="Answer">Whether the member takes part.</param>
 /// <param name="NewestStored">See <c>ValueCopy.NewestStored</c>.</param>
-/// <param name="Forgotten">The greatest stamp of a pruned tombstone that the member knows of.</param>
+/// <param name="PrunedStamp">The greatest stamp of a pruned tombstone that the member knows of.</param>
 /// <param name="Buckets">A bit for each bucket whose sums differ.</param>
 /// <param name="Summaries">The member's entries in these buckets, in the order of their keys.</param>
 /// <param name="HasMore">Whether another page follows.</param>
@@ -76,7 +76,7 @@ internal sealed record CompareRequest(
 internal sealed record CompareReply(
     ComparisonAnswer Answer,
     ulong NewestStored,
-    ulong Forgotten,
+    ulong PrunedStamp,
     ulong Buckets,
     IReadOnlyList<EntrySummary> Summaries,
     bool HasMore,

@@ -61,13 +61,13 @@ internal static class ValueMethods
 
     private sealed class CompareRequestFormat : BinaryFormat<CompareRequest>
     {
-        protected override int SizeOfList(CompareRequest value) => EntryWire.SizeOf(value.Witness);
+        protected override int SizeOfList(CompareRequest value) => EntryWire.SizeOf(value.PrunedLineage);
 
         protected override void Write(ref WireWriter writer, CompareRequest value)
         {
             writer.WriteGroup(value.Group);
             writer.WriteByte((byte)value.Purpose);
-            writer.WriteWord(value.Forgotten);
+            writer.WriteWord(value.PrunedStamp);
             writer.WriteWords(value.Sums);
             writer.WriteBoolean(value.After is not null);
             if (value.After is { } after)
@@ -76,7 +76,7 @@ internal static class ValueMethods
             }
 
             writer.WriteWord(value.LineageHash);
-            EntryWire.WriteLineage(ref writer, value.Witness);
+            EntryWire.WriteLineage(ref writer, value.PrunedLineage);
         }
 
         protected override CompareRequest? Read(ref WireReader reader)
@@ -90,7 +90,7 @@ internal static class ValueMethods
                     ? new CompareRequest(group, (ComparisonPurpose)purpose, forgotten, sums, hasAfter ? after : null)
                     {
                         LineageHash = reader.TryReadWord(out ulong hash) ? hash : 0,
-                        Witness = EntryWire.ReadLineage(ref reader),
+                        PrunedLineage = EntryWire.ReadLineage(ref reader),
                     }
                     : null;
         }
@@ -105,7 +105,7 @@ internal static class ValueMethods
         {
             writer.WriteByte((byte)value.Answer);
             writer.WriteWord(value.NewestStored);
-            writer.WriteWord(value.Forgotten);
+            writer.WriteWord(value.PrunedStamp);
             writer.WriteWord(value.Buckets);
             writer.WriteBoolean(value.HasMore);
             writer.WriteVarint((ulong)value.Summaries.Count);

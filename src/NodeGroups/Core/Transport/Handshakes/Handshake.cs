@@ -14,15 +14,15 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
     /// <param name="upgraded">The stream, with the proof of the other end.</param>
     /// <param name="remote">The IP address of the other end.</param>
     /// <param name="numbers">The numbers that identify this connection.</param>
-    /// <param name="isQuestion">Whether the dial only identifies the listening node. An older node treats it as an
+    /// <param name="isIdentityQuery">Whether the dial only identifies the listening node. An older node treats it as an
     /// ordinary connection, which the result shows.</param>
     /// <param name="cancellationToken">Cancels the handshake.</param>
     /// <exception cref="HandshakeException">The other side refused, or its answer is not valid.</exception>
-    public async Task<Introduction> DialAsync(
+    public async Task<HandshakeResult> DialAsync(
         UpgradedStream upgraded,
         IPAddress remote,
         DialNumbers numbers,
-        bool isQuestion,
+        bool isIdentityQuery,
         CancellationToken cancellationToken)
     {
         (Stream stream, PeerProof proof) = upgraded;
@@ -32,21 +32,21 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
             throw proof.Refusal;
         }
 
-        HandshakeMessage hello = Introduce(HandshakeKind.Hello) with
+        HandshakeMessage hello = CreateMessage(HandshakeKind.Hello) with
         {
             Dial = numbers.Dial,
             Seen = numbers.Seen,
-            IsQuestion = isQuestion,
+            IsIdentityQuery = isIdentityQuery,
         };
         await stream.WriteAsync(hello.Encode(), cancellationToken).ConfigureAwait(false);
-        HandshakeMessage answer = await ReadAsync(stream, cancellationToken).ConfigureAwait(false);
-        if (answer.Kind == HandshakeKind.Reject)
+        HandshakeMessage reply = await ReadAsync(stream, cancellationToken).ConfigureAwait(false);
+        if (reply.Kind == HandshakeKind.Reject)
         {
-            throw HandshakeException.RefusedBy(answer, remote);
+            throw HandshakeException.RefusedBy(reply, remote);
         }
 
-        Peer peer = Check(answer, HandshakeKind.Accept, remote, proof);
-        return new Introduction(peer, numbers, IsProven: true, isQuestion && answer.IsQuestion) { Proof = proof };
+        Peer peer = Check(reply, HandshakeKind.Accept, remote, proof);
+        return new HandshakeResult(peer, numbers, IsProven: true, isIdentityQuery && reply.IsIdentityQuery) { Proof = proof };
     }
 
     /// <summary>Performs the handshake of the listening node.</summary>
@@ -58,7 +58,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
     /// <param name="cancellationToken">Cancels the handshake.</param>
     /// <exception cref="HandshakeException">This node refuses. The other side has received the reason if it can read
     /// it.</exception>
-    public async Task<Introduction> AcceptAsync(
+    public async Task<HandshakeResult> AcceptAsync(
         UpgradedStream upgraded,
         IPAddress remote,
         Func<Peer, CancellationToken, Task<bool>> check,
@@ -74,15 +74,15 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
 
             HandshakeMessage hello = await ReadHelloAsync(stream, proof, cancellationToken).ConfigureAwait(false);
             Peer peer = Check(hello, HandshakeKind.Hello, remote, proof);
-            bool isProven = !hello.IsQuestion && await check(peer, cancellationToken).ConfigureAwait(false);
-            HandshakeMessage accept = Introduce(HandshakeKind.Accept) with { IsQuestion = hello.IsQuestion };
+            bool isProven = !hello.IsIdentityQuery && await check(peer, cancellationToken).ConfigureAwait(false);
+            HandshakeMessage accept = CreateMessage(HandshakeKind.Accept) with { IsIdentityQuery = hello.IsIdentityQuery };
             await stream.WriteAsync(accept.Encode(), cancellationToken).ConfigureAwait(false);
-            return new Introduction(peer, new DialNumbers(hello.Dial, hello.Seen), isProven, hello.IsQuestion)
+            return new HandshakeResult(peer, new DialNumbers(hello.Dial, hello.Seen), isProven, hello.IsIdentityQuery)
             {
                 Proof = proof,
             };
         }
-        catch (HandshakeException e) when (e.Answer is not null)
+        catch (HandshakeException e) when (e.ReplyText is not null)
         {
             await RejectAsync(stream, e).ConfigureAwait(false);
             throw;
@@ -92,7 +92,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
     /// <summary>Sends the other side the reason for a refusal.</summary>
     private static async Task RejectAsync(Stream stream, HandshakeException refusal)
     {
-        byte[] reject = HandshakeMessage.Reject(refusal.Reason, refusal.Answer!).Encode();
+        byte[] reject = HandshakeMessage.Reject(refusal.Reason, refusal.ReplyText!).Encode();
         try
         {
             // Not cancellable: a peer that timed out gets the reason too, and such a small write does not block.
@@ -118,7 +118,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
             : hello;
     }
 
-    private HandshakeMessage Introduce(HandshakeKind kind) =>
+    private HandshakeMessage CreateMessage(HandshakeKind kind) =>
         new(kind, HandshakeMessage.Version, HandshakeMessage.Version)
         {
             ClusterId = context.ClusterId,

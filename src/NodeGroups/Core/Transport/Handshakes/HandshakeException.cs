@@ -3,19 +3,19 @@ using System.Net;
 namespace NodeGroups.Transport;
 
 /// <summary>Thrown when a connection's handshake fails or is refused. Its message is safe to log.</summary>
-internal sealed class HandshakeException(TransportFailureReason reason, string message, string? answer = null)
+internal sealed class HandshakeException(TransportFailureReason reason, string message, string? reply = null)
     : Exception(message)
 {
     public TransportFailureReason Reason { get; } = reason;
 
     /// <summary>Gets the reason to send to the other side; null to send nothing.</summary>
-    public string? Answer { get; } = answer;
+    public string? ReplyText { get; } = reply;
 
     /// <summary>Gets whether the failure is transient, such as a limit that either node has reached.</summary>
-    public bool IsPassing { get; init; } = reason == TransportFailureReason.Limit;
+    public bool IsTransient { get; init; } = reason == TransportFailureReason.Limit;
 
     /// <summary>Gets the address at which this node dialled itself; null for any other failure.</summary>
-    public IPAddress? Own { get; init; }
+    public IPAddress? OwnAddress { get; init; }
 
     /// <summary>Gets whether the peer uses no encryption, so that a dial without TLS may succeed.</summary>
     public bool IsPlainPeer { get; init; }
@@ -24,15 +24,15 @@ internal sealed class HandshakeException(TransportFailureReason reason, string m
     public bool IsDistrust { get; init; }
 
     /// <summary>Creates the exception for a refusal by the other side.</summary>
-    /// <param name="answer">Its answer.</param>
+    /// <param name="reply">Its answer.</param>
     /// <param name="remote">Its IP address; null if not needed.</param>
-    public static HandshakeException RefusedBy(HandshakeMessage answer, IPAddress? remote = null) =>
-        new(TransportFailureReason.RefusedByPeer, answer.Reason)
+    public static HandshakeException RefusedBy(HandshakeMessage reply, IPAddress? remote = null) =>
+        new(TransportFailureReason.RefusedByPeer, reply.Reason)
         {
-            IsPassing = answer.Code == TransportFailureReason.Limit,
-            IsDistrust = answer.Code == TransportFailureReason.NotTrusted,
-            IsPlainPeer = answer.Code == TransportFailureReason.NotEncrypted,
-            Own = answer.Code == TransportFailureReason.Self ? remote : null,
+            IsTransient = reply.Code == TransportFailureReason.Limit,
+            IsDistrust = reply.Code == TransportFailureReason.NotTrusted,
+            IsPlainPeer = reply.Code == TransportFailureReason.NotEncrypted,
+            OwnAddress = reply.Code == TransportFailureReason.Self ? remote : null,
         };
 
     /// <summary>Creates the exception for a limit of connections.</summary>

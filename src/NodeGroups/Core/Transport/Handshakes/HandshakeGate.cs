@@ -14,9 +14,9 @@ namespace NodeGroups.Transport;
 /// </remarks>
 internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
 {
-    private static readonly TimeSpan Slow = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_displacementDelay = TimeSpan.FromSeconds(1);
     private readonly Lock _gate = new();
-    private readonly Dictionary<IPAddress, List<Place>> _hosts = [];
+    private readonly Dictionary<IPAddress, List<Slot>> _hosts = [];
     private readonly HandshakeRates _rates = new(limits.HandshakesPerSecondPerAddress, time);
     private int _pending;
 
@@ -30,7 +30,7 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
         CancellationTokenSource? displaced = null;
         lock (_gate)
         {
-            List<Place> own = _hosts.GetValueOrDefault(host) ?? [];
+            List<Slot> own = _hosts.GetValueOrDefault(host) ?? [];
             reached = FindLimit(host, own.Count);
             if (reached is null && _pending >= limits.PendingHandshakes && !TryDisplace(own.Count, out displaced))
             {
@@ -42,7 +42,7 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
                 return false;
             }
 
-            own.Add(new Place(handshake, time.GetTimestamp()));
+            own.Add(new Slot(handshake, time.GetTimestamp()));
             _hosts[host] = own;
             _pending++;
         }
@@ -83,23 +83,23 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
     /// <summary>Frees the oldest slot of the host with the most slots, if the rule of this class allows it.</summary>
     private bool TryDisplace(int own, [NotNullWhen(true)] out CancellationTokenSource? displaced)
     {
-        (IPAddress host, List<Place> places) =
+        (IPAddress host, List<Slot> slots) =
             _hosts.MaxBy(static entry => (entry.Value.Count, -entry.Value[0].Since));
-        bool isFree = places.Count > own + 1 || (own == 0 && time.GetElapsedTime(places[0].Since) > Slow);
-        displaced = isFree ? places[0].Handshake : null;
+        bool isFree = slots.Count > own + 1 || (own == 0 && time.GetElapsedTime(slots[0].Since) > s_displacementDelay);
+        displaced = isFree ? slots[0].Handshake : null;
         return displaced is not null && Remove(host, displaced);
     }
 
     private bool Remove(IPAddress host, CancellationTokenSource handshake)
     {
-        if (!_hosts.TryGetValue(host, out List<Place>? places)
-            || places.RemoveAll(place => place.Handshake == handshake) == 0)
+        if (!_hosts.TryGetValue(host, out List<Slot>? slots)
+            || slots.RemoveAll(slot => slot.Handshake == handshake) == 0)
         {
             return false;
         }
 
         _pending--;
-        if (places.Count == 0)
+        if (slots.Count == 0)
         {
             _hosts.Remove(host);
         }
@@ -107,5 +107,5 @@ internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
         return true;
     }
 
-    private readonly record struct Place(CancellationTokenSource Handshake, long Since);
+    private readonly record struct Slot(CancellationTokenSource Handshake, long Since);
 }

@@ -34,7 +34,7 @@ internal sealed record HandshakeMessage(HandshakeKind Kind, byte MinimumVersion,
     private const int ReasonLimit = 512;
     private const ushort DialExtension = 1;
     private const ushort DialExtensionSize = 2 * sizeof(ulong);
-    private const ushort QuestionExtension = 2;
+    private const ushort IdentityQueryExtension = 2;
 
     public static ReadOnlySpan<byte> Magic => "NGRP"u8;
 
@@ -53,7 +53,7 @@ internal sealed record HandshakeMessage(HandshakeKind Kind, byte MinimumVersion,
     public ulong Seen { get; init; }
 
     /// <summary>Gets whether the connection only identifies the listening node, and carries no frames.</summary>
-    public bool IsQuestion { get; init; }
+    public bool IsIdentityQuery { get; init; }
 
     public TransportFailureReason Code { get; init; }
 
@@ -137,7 +137,7 @@ internal sealed record HandshakeMessage(HandshakeKind Kind, byte MinimumVersion,
 
         ulong dial = 0;
         ulong seen = 0;
-        bool isQuestion = false;
+        bool isIdentityQuery = false;
         for (int i = 0; i < count; i++)
         {
             if (!reader.TryExtension(out int id, out ReadOnlySpan<byte> bytes)
@@ -152,10 +152,10 @@ internal sealed record HandshakeMessage(HandshakeKind Kind, byte MinimumVersion,
                 seen = BinaryPrimitives.ReadUInt64LittleEndian(bytes[sizeof(ulong)..]);
             }
 
-            isQuestion |= id == QuestionExtension;
+            isIdentityQuery |= id == IdentityQueryExtension;
         }
 
-        return reader.IsAtEnd ? this with { Dial = dial, Seen = seen, IsQuestion = isQuestion } : null;
+        return reader.IsAtEnd ? this with { Dial = dial, Seen = seen, IsIdentityQuery = isIdentityQuery } : null;
     }
 
     private void WriteIdentity(BinaryWriter writer)
@@ -172,7 +172,7 @@ internal sealed record HandshakeMessage(HandshakeKind Kind, byte MinimumVersion,
         writer.Write((ushort)Port);
         writer.Write((byte)0);
         writer.Write((ushort)0);
-        writer.Write((ushort)((Dial == 0 ? 0 : 1) + (IsQuestion ? 1 : 0)));
+        writer.Write((ushort)((Dial == 0 ? 0 : 1) + (IsIdentityQuery ? 1 : 0)));
         if (Dial != 0)
         {
             writer.Write(DialExtension);
@@ -181,9 +181,9 @@ internal sealed record HandshakeMessage(HandshakeKind Kind, byte MinimumVersion,
             writer.Write(Seen);
         }
 
-        if (IsQuestion)
+        if (IsIdentityQuery)
         {
-            writer.Write(QuestionExtension);
+            writer.Write(IdentityQueryExtension);
             writer.Write((ushort)0);
         }
     }

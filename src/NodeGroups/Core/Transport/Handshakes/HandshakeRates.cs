@@ -11,46 +11,46 @@ internal sealed class HandshakeRates(int perSecond, TimeProvider time)
     private const int KeptLimit = 4096;
 
     /// <summary>The time at which each host's bucket is full again.</summary>
-    private readonly Dictionary<IPAddress, long> _rested = [];
-    private readonly long _pause = Math.Max(1, time.TimestampFrequency / perSecond);
-    private readonly long _most = 2 * time.TimestampFrequency;
+    private readonly Dictionary<IPAddress, long> _fullAt = [];
+    private readonly long _tokenInterval = Math.Max(1, time.TimestampFrequency / perSecond);
+    private readonly long _burstDuration = 2 * time.TimestampFrequency;
 
     /// <summary>Gets the number of hosts whose rate is known.</summary>
-    public int Count => _rested.Count;
+    public int Count => _fullAt.Count;
 
     /// <summary>Counts a handshake of a host.</summary>
     /// <returns>False if the host has exceeded its rate.</returns>
     public bool TryTake(IPAddress host)
     {
         long now = time.GetTimestamp();
-        long rested = Math.Max(now, _rested.GetValueOrDefault(host)) + _pause;
-        if (rested - now > _most)
+        long fullAt = Math.Max(now, _fullAt.GetValueOrDefault(host)) + _tokenInterval;
+        if (fullAt - now > _burstDuration)
         {
             return false;
         }
 
-        if (_rested.Count >= KeptLimit)
+        if (_fullAt.Count >= KeptLimit)
         {
             Forget(now);
         }
 
-        _rested[host] = rested;
+        _fullAt[host] = fullAt;
         return true;
     }
 
     private void Forget(long now)
     {
-        foreach ((IPAddress host, long rested) in _rested)
+        foreach ((IPAddress host, long fullAt) in _fullAt)
         {
-            if (rested <= now)
+            if (fullAt <= now)
             {
-                _rested.Remove(host);
+                _fullAt.Remove(host);
             }
         }
 
-        if (_rested.Count > KeptLimit / 2)
+        if (_fullAt.Count > KeptLimit / 2)
         {
-            _rested.Clear();
+            _fullAt.Clear();
         }
     }
 }

@@ -9,7 +9,7 @@ internal sealed class PeerIdentities
 {
     private const int Limit = 65_536;
     private readonly Lock _gate = new();
-    private readonly Dictionary<NodeId, Shown> _shown = [];
+    private readonly Dictionary<NodeId, KnownIdentity> _identities = [];
     private readonly Queue<NodeId> _order = new();
 
     /// <summary>Returns the key that a node used last: a key id or <see cref="PeerProof.Plain"/>; null if there was no
@@ -18,7 +18,7 @@ internal sealed class PeerIdentities
     {
         lock (_gate)
         {
-            return _shown.GetValueOrDefault(id).KeyId;
+            return _identities.GetValueOrDefault(id).KeyId;
         }
     }
 
@@ -28,7 +28,7 @@ internal sealed class PeerIdentities
     {
         lock (_gate)
         {
-            return _shown.GetValueOrDefault(id).Name;
+            return _identities.GetValueOrDefault(id).Name;
         }
     }
 
@@ -41,13 +41,13 @@ internal sealed class PeerIdentities
     {
         lock (_gate)
         {
-            bool isNew = !_shown.TryGetValue(id, out Shown before);
+            bool isNew = !_identities.TryGetValue(id, out KnownIdentity before);
             if (isNew)
             {
                 _order.Enqueue(id);
                 if (_order.Count > Limit)
                 {
-                    _shown.Remove(_order.Dequeue());
+                    _identities.Remove(_order.Dequeue());
                 }
             }
             else if (before.Identity is not null && before.Identity != proof.Identity)
@@ -57,10 +57,10 @@ internal sealed class PeerIdentities
                     : PrintableText.From($"the node ID belongs to '{before.Identity}', not to '{proof.Identity}'.");
             }
 
-            _shown[id] = new Shown(proof.Identity, proof.KeyId, isNew ? proof.Name : before.Name);
+            _identities[id] = new KnownIdentity(proof.Identity, proof.KeyId, isNew ? proof.Name : before.Name);
             return null;
         }
     }
 
-    private readonly record struct Shown(string? Identity, string? KeyId, string? Name);
+    private readonly record struct KnownIdentity(string? Identity, string? KeyId, string? Name);
 }

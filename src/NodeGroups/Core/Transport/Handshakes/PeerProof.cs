@@ -18,7 +18,7 @@ internal sealed record PeerProof
 
     /// <summary>Gets the fingerprint of the credentials that this node used for the connection; empty without
     /// encryption.</summary>
-    public string Basis { get; init; } = string.Empty;
+    public string CredentialFingerprint { get; init; } = string.Empty;
 
     /// <summary>Gets the identity that the peer must keep when it renews its certificate; null without a certificate.
     /// It is not safe to print.</summary>
@@ -32,13 +32,13 @@ internal sealed record PeerProof
 
     /// <summary>Gets whether the peer was admitted only by a name that unrelated services may also have, such as
     /// <c>localhost</c>.</summary>
-    public bool SharesNameByChance { get; init; }
+    public bool SharesOnlyGenericName { get; init; }
 
     /// <summary>Gets the node id in the peer's certificate; none if it has none.</summary>
     public NodeId Id { get; init; }
 
     /// <summary>Gets the earliest expiry in the peer's certificate chain.</summary>
-    public DateTimeOffset Ends { get; init; } = DateTimeOffset.MaxValue;
+    public DateTimeOffset ExpiresAt { get; init; } = DateTimeOffset.MaxValue;
 
     /// <summary>Gets the reason to refuse the peer; null if it is accepted.</summary>
     public HandshakeException? Refusal { get; init; }
@@ -46,9 +46,9 @@ internal sealed record PeerProof
     /// <summary>Creates the proof of a peer that is refused.</summary>
     /// <param name="reason">The kind of reason.</param>
     /// <param name="problem">The problem for the log of this node.</param>
-    /// <param name="answer">The reason for the peer.</param>
-    public static PeerProof Refuse(TransportFailureReason reason, string problem, string answer) =>
-        new() { Refusal = new HandshakeException(reason, problem, answer) };
+    /// <param name="reply">The reason for the peer.</param>
+    public static PeerProof Refuse(TransportFailureReason reason, string problem, string reply) =>
+        new() { Refusal = new HandshakeException(reason, problem, reply) };
 }
 
 /// <summary>A stream that is ready for the handshake, with the proof of the other end.</summary>

@@ -11,7 +11,7 @@ internal sealed class RefusalHistory(TimeProvider time)
         "the peer closed the connection during the TLS handshake. If it is a node, it has shut down or is overloaded.";
 
     private const int TextLimit = 300;
-    private static readonly TimeSpan s_kept = TimeSpan.FromHours(1);
+    private static readonly TimeSpan s_retention = TimeSpan.FromHours(1);
     private readonly Lock _gate = new();
 
     /// <summary>The refusals, oldest first.</summary>
@@ -28,7 +28,7 @@ internal sealed class RefusalHistory(TimeProvider time)
                 [
                     .. _refusals.Select(one => new ConnectionRefusal(
                         one.Peer, one.Text, one.Count, time.GetElapsedTime(one.At)))
-                        .Where(static one => one.Age < s_kept).Reverse(),
+                        .Where(static one => one.Age < s_retention).Reverse(),
                 ];
             }
         }

@@ -11,7 +11,7 @@ internal sealed class AddressClaims(TcpTransport transport, TcpDialer dialer, Fu
 {
     private const int KeptMilliseconds = 1000;
     private const int KeptLimit = 256;
-    private readonly ConcurrentDictionary<NodeAddress, Answer> _answers = new();
+    private readonly ConcurrentDictionary<NodeAddress, CachedQuery> _queries = new();
 
     /// <summary>Checks the address that a node advertises.</summary>
     /// <returns>True if a dial has verified the claim. False if no other node is known at the address.</returns>
@@ -51,23 +51,23 @@ internal sealed class AddressClaims(TcpTransport transport, TcpDialer dialer, Fu
     public Task<NodeId?> QueryAsync(NodeAddress address)
     {
         long now = transport.Now;
-        if (_answers.Count >= KeptLimit)
+        if (_queries.Count >= KeptLimit)
         {
-            foreach (KeyValuePair<NodeAddress, Answer> entry in _answers)
+            foreach (KeyValuePair<NodeAddress, CachedQuery> entry in _queries)
             {
                 if (entry.Value.IsOld(now))
                 {
-                    _answers.TryRemove(entry);
+                    _queries.TryRemove(entry);
                 }
             }
         }
 
-        Answer fresh = new(now, new Lazy<Task<NodeId?>>(() => dialer.QueryAsync(address)));
-        return _answers.AddOrUpdate(address, fresh, (_, known) => known.IsOld(now) ? fresh : known).Node.Value;
+        CachedQuery fresh = new(now, new Lazy<Task<NodeId?>>(() => dialer.QueryAsync(address)));
+        return _queries.AddOrUpdate(address, fresh, (_, known) => known.IsOld(now) ? fresh : known).Node.Value;
     }
 
-    private sealed record Answer(long AskedAt, Lazy<Task<NodeId?>> Node)
+    private sealed record CachedQuery(long StartedAt, Lazy<Task<NodeId?>> Node)
     {
-        public bool IsOld(long now) => Node.Value.IsCompleted && now - AskedAt > KeptMilliseconds;
+        public bool IsOld(long now) => Node.Value.IsCompleted && now - StartedAt > KeptMilliseconds;
     }
 }

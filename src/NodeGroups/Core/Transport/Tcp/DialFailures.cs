@@ -14,15 +14,15 @@ internal sealed class DialFailures(TcpTransport transport)
     /// <param name="address">The address dialled.</param>
     /// <param name="e">The failure.</param>
     /// <param name="name">The name of the member there; null if none is known.</param>
-    /// <param name="isNews">Whether to log above Debug level. If only membership needed the dial, membership reports
+    /// <param name="isNoteworthy">Whether to log above Debug level. If only membership needed the dial, membership reports
     /// the member itself.</param>
     /// <returns>The signal, and the reason as a sentence.</returns>
-    public (PeerSignal Signal, string Problem) Record(NodeAddress address, Exception e, string? name, bool isNews)
+    public (PeerSignal Signal, string Problem) Record(NodeAddress address, Exception e, string? name, bool isNoteworthy)
     {
         transport.Counters.DialFailed();
         (PeerSignal signal, string problem) = Explain(address, e);
         bool isRejected = signal == PeerSignal.Rejected;
-        LogLevel level = !isNews ? LogLevel.Debug : isRejected ? LogLevel.Warning : LogLevel.Information;
+        LogLevel level = !isNoteworthy ? LogLevel.Debug : isRejected ? LogLevel.Warning : LogLevel.Information;
         if (transport.IsClosed || !transport.Logger.IsEnabled(level) || !_log.TryAcquire())
         {
             return (signal, problem);
@@ -47,16 +47,16 @@ internal sealed class DialFailures(TcpTransport transport)
         {
             case HandshakeException handshake:
                 transport.Counters.Failed(handshake.Reason);
-                if (handshake.Own is not null)
+                if (handshake.OwnAddress is not null)
                 {
-                    return (PeerSignal.Self, IInspectableTransport.IsThisNode);
+                    return (PeerSignal.Self, IInspectableTransport.OwnAddressProblem);
                 }
 
                 string refused = handshake.Reason == TransportFailureReason.RefusedByPeer
                     ? "the peer rejected this node: "
                     : string.Empty;
                 string problem = $"{refused}{handshake.Message}";
-                if (handshake.IsPassing)
+                if (handshake.IsTransient)
                 {
                     return (PeerSignal.TimedOut, problem);
                 }
@@ -64,7 +64,7 @@ internal sealed class DialFailures(TcpTransport transport)
                 transport.Refused.Add(address.ToString(), handshake.Reason, problem);
                 return (PeerSignal.Rejected, problem);
             case SocketException { SocketErrorCode: SocketError.ConnectionRefused }:
-                return (PeerSignal.Refused, IInspectableTransport.IsClosedPort);
+                return (PeerSignal.Refused, IInspectableTransport.ClosedPortProblem);
             case SocketException { SocketErrorCode: SocketError.TryAgain or SocketError.NoRecovery }:
                 return (PeerSignal.TimedOut, $"the host name {address.Host} could not be resolved.");
             case TimeoutException:

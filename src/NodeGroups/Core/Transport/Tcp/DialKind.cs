@@ -10,5 +10,5 @@ internal enum DialKind
     Retried,
 
     /// <summary>An application frame, such as a call or rumor, waits for the dial.</summary>
-    Wanted,
+    Application,
 }

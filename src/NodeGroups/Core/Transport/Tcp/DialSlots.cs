@@ -48,7 +48,7 @@ internal sealed class DialSlots(int limit)
     {
         lock (_gate)
         {
-            foreach (DialKind next in (ReadOnlySpan<DialKind>)[DialKind.Wanted, DialKind.Background, DialKind.Retried])
+            foreach (DialKind next in (ReadOnlySpan<DialKind>)[DialKind.Application, DialKind.Background, DialKind.Retried])
             {
                 if (_waiting[(int)next].Count > 0 && TryTake(next))
                 {
@@ -67,7 +67,7 @@ internal sealed class DialSlots(int limit)
         int others = _running[(int)DialKind.Background] + _running[(int)DialKind.Retried];
         bool isFree = kind switch
         {
-            DialKind.Wanted => _running[(int)kind] < limit,
+            DialKind.Application => _running[(int)kind] < limit,
             DialKind.Retried => others < limit && _running[(int)kind] < (limit + 1) / 2,
             _ => others < limit,
         };

@@ -8,13 +8,13 @@ internal sealed class PeerDialing
 {
     private const int MinimumMilliseconds = 50;
     private const int MaximumMilliseconds = 2000;
-    private readonly FailurePace _pace = new();
+    private readonly FailureLogThrottle _logThrottle = new();
     private string? _problem;
     private ulong _accepted;
     private ulong _seen;
     private long _failedAt;
     private long _next;
-    private int _pause;
+    private int _retryDelay;
     private bool _isWaiting;
 
     /// <summary>Gets whether a dial runs or waits for a slot.</summary>
@@ -72,8 +72,8 @@ internal sealed class PeerDialing
     public void Succeeded(TcpConnection connection)
     {
         LastFailure = PeerSignal.None;
-        _pause = 0;
-        _pace.End();
+        _retryDelay = 0;
+        _logThrottle.End();
         Volatile.Write(ref _problem, null);
         if (connection.Dialled)
         {
@@ -88,14 +88,14 @@ internal sealed class PeerDialing
     public void Failed(long now, PeerSignal signal, string problem)
     {
         // Reset the backoff after a long time without failures.
-        _pause = now - _failedAt > 4 * MaximumMilliseconds ? 0 : _pause;
-        _pause = Math.Clamp(2 * _pause, MinimumMilliseconds, MaximumMilliseconds);
+        _retryDelay = now - _failedAt > 4 * MaximumMilliseconds ? 0 : _retryDelay;
+        _retryDelay = Math.Clamp(2 * _retryDelay, MinimumMilliseconds, MaximumMilliseconds);
         _failedAt = now;
-        _next = now + (_pause / 2) + Random.Shared.Next((_pause / 2) + 1);
+        _next = now + (_retryDelay / 2) + Random.Shared.Next((_retryDelay / 2) + 1);
         LastFailure = signal;
         Volatile.Write(ref _problem, problem);
     }
 
     /// <summary>Returns whether to log a failure.</summary>
-    public bool TryTakeLine(long now) => _pace.TryTake(now, out _);
+    public bool ShouldLogFailure(long now) => _logThrottle.ShouldLog(now, out _);
 }

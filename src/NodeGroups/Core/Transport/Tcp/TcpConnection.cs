@@ -6,7 +6,7 @@ namespace NodeGroups.Transport;
 /// <summary>An established TCP connection to another node. It has a read loop, and a writer that runs only while frames
 /// are queued.</summary>
 internal sealed class TcpConnection(
-    TcpTransport transport, Socket socket, Stream stream, Introduction introduction, bool dialled)
+    TcpTransport transport, Socket socket, Stream stream, HandshakeResult handshake, bool dialled)
     : IThreadPoolWorkItem
 {
     private const int SliceBytes = 65_536;
@@ -20,19 +20,19 @@ internal sealed class TcpConnection(
     private long _writeStarted;
 
     /// <summary>Gets the node at the other end.</summary>
-    public Peer Remote { get; } = introduction.Peer;
+    public Peer Remote { get; } = handshake.Peer;
 
     /// <summary>Gets whether this node opened the connection.</summary>
     public bool Dialled { get; } = dialled;
 
     /// <summary>Gets whether a dial has shown that the other node answers at the address it advertises.</summary>
-    public bool IsProven { get; } = introduction.IsProven;
+    public bool IsProven { get; } = handshake.IsProven;
 
     /// <summary>Gets the numbers that identify this connection.</summary>
-    public DialNumbers Numbers { get; } = introduction.Numbers;
+    public DialNumbers Numbers { get; } = handshake.Numbers;
 
     /// <summary>Gets what TLS has verified about the other node.</summary>
-    public PeerProof Proof { get; } = introduction.Proof;
+    public PeerProof Proof { get; } = handshake.Proof;
 
     /// <summary>Gets or sets whether the writer runs. The peer's lock guards it.</summary>
     public bool WriterActive { get; set; }
@@ -169,7 +169,7 @@ internal sealed class TcpConnection(
             {
                 FrameReadResult result = work is null
                     ? await ReadNextAsync(reader).ConfigureAwait(false)
-                    : await new RunHere<FrameReadResult>(work, ReadNextAsync(reader));
+                    : await new RunInline<FrameReadResult>(work, ReadNextAsync(reader));
                 work = null;
                 switch (result)
                 {
@@ -198,12 +198,12 @@ internal sealed class TcpConnection(
 
     private ValueTask<FrameReadResult> ReadNextAsync(FrameReader reader)
     {
-        ValueTask room = transport.Inbox.WaitForRoomAsync();
-        return room.IsCompletedSuccessfully ? reader.ReadAsync(CancellationToken.None) : ReadLaterAsync(room, reader);
+        ValueTask space = transport.Inbox.WaitForSpaceAsync();
+        return space.IsCompletedSuccessfully ? reader.ReadAsync(CancellationToken.None) : ReadLaterAsync(space, reader);
 
-        static async ValueTask<FrameReadResult> ReadLaterAsync(ValueTask room, FrameReader reader)
+        static async ValueTask<FrameReadResult> ReadLaterAsync(ValueTask space, FrameReader reader)
         {
-            await room.ConfigureAwait(false);
+            await space.ConfigureAwait(false);
             return await reader.ReadAsync(CancellationToken.None).ConfigureAwait(false);
         }
     }

@@ -13,26 +13,26 @@ internal sealed class TcpConnector(TcpTransport transport)
     /// <param name="addresses">The addresses at which the node may be.</param>
     /// <param name="port">Its port.</param>
     /// <param name="seen">The number of the other side's last dial that this node has accepted.</param>
-    /// <param name="isQuestion">Whether the dial only identifies the listening node.</param>
+    /// <param name="isIdentityQuery">Whether the dial only identifies the listening node.</param>
     /// <returns>The peer that owns the connection, or null if the dial only identified the node; and the node that
     /// responded.</returns>
     /// <remarks>A name can lead to this node and to others. If the dial reaches this node, the remaining addresses are
     /// tried.</remarks>
     public async Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(
-        IPAddress[] addresses, int port, ulong seen, bool isQuestion)
+        IPAddress[] addresses, int port, ulong seen, bool isIdentityQuery)
     {
         try
         {
-            return await ConnectAsync(transport.Upgrade, addresses, port, seen, isQuestion).ConfigureAwait(false);
+            return await ConnectAsync(transport.Upgrade, addresses, port, seen, isIdentityQuery).ConfigureAwait(false);
         }
         catch (HandshakeException exception) when (exception.IsPlainPeer && transport.Upgrade.AllowsPlain)
         {
-            return await ConnectAsync(PlainStreams.Instance, addresses, port, seen, isQuestion).ConfigureAwait(false);
+            return await ConnectAsync(PlainStreams.Instance, addresses, port, seen, isIdentityQuery).ConfigureAwait(false);
         }
     }
 
     private async Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(
-        IStreamUpgrade upgrade, IPAddress[] addresses, int port, ulong seen, bool isQuestion)
+        IStreamUpgrade upgrade, IPAddress[] addresses, int port, ulong seen, bool isIdentityQuery)
     {
         if (transport.Connections.Count >= transport.Limits.Connections)
         {
@@ -45,13 +45,13 @@ internal sealed class TcpConnector(TcpTransport transport)
             try
             {
                 Socket socket = await OpenAsync(addresses, port).ConfigureAwait(false);
-                return await IntroduceAsync(upgrade, socket, seen, isQuestion).ConfigureAwait(false);
+                return await HandshakeAsync(upgrade, socket, seen, isIdentityQuery).ConfigureAwait(false);
             }
-            catch (HandshakeException e) when (e.Own is not null && Array.IndexOf(addresses, e.Own) >= 0
+            catch (HandshakeException e) when (e.OwnAddress is not null && Array.IndexOf(addresses, e.OwnAddress) >= 0
                 && addresses.Length > 1)
             {
                 self = e;
-                addresses = [.. addresses.Where(address => !address.Equals(e.Own))];
+                addresses = [.. addresses.Where(address => !address.Equals(e.OwnAddress))];
             }
             catch (Exception e) when (self is not null && e is not HandshakeException)
             {
@@ -60,8 +60,8 @@ internal sealed class TcpConnector(TcpTransport transport)
         }
     }
 
-    private async Task<(TcpPeer? Owner, Peer Node)> IntroduceAsync(
-        IStreamUpgrade upgrade, Socket socket, ulong seen, bool isQuestion)
+    private async Task<(TcpPeer? Owner, Peer Node)> HandshakeAsync(
+        IStreamUpgrade upgrade, Socket socket, ulong seen, bool isIdentityQuery)
     {
         Stream? stream = null;
         try
@@ -73,9 +73,9 @@ internal sealed class TcpConnector(TcpTransport transport)
             UpgradedStream upgraded = await upgrade.UpgradeAsync(socket, true, either.Token).ConfigureAwait(false);
             stream = upgraded.Stream;
             DialNumbers numbers = new(Interlocked.Increment(ref _lastDial), seen);
-            Introduction other = await transport.Handshake
-                .DialAsync(upgraded, remote, numbers, isQuestion, either.Token).ConfigureAwait(false);
-            if (other.IsQuestion)
+            HandshakeResult other = await transport.Handshake
+                .DialAsync(upgraded, remote, numbers, isIdentityQuery, either.Token).ConfigureAwait(false);
+            if (other.IsIdentityQuery)
             {
                 await stream.DisposeAsync().ConfigureAwait(false);
                 return (null, other.Peer);
@@ -104,8 +104,8 @@ internal sealed class TcpConnector(TcpTransport transport)
         using CancellationTokenSource timeout = new(transport.Limits.DialTimeout, transport.TimeProvider);
         using CancellationTokenSource either =
             CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, transport.Ended);
-        return await AddressRace.RunAsync(
-            LinkZones.Spread(addresses, transport.Zone),
+        return await ParallelConnect.RunAsync(
+            LinkLocalScopes.Expand(addresses, transport.ScopeId),
             (address, cancelled) => TcpSockets.ConnectAsync(new IPEndPoint(address, port), cancelled),
             transport.TimeProvider,
             either.Token).ConfigureAwait(false);

@@ -21,9 +21,9 @@ internal sealed class TcpDialer(TcpTransport transport)
     /// dials.</remarks>
     public void Start(TcpPeer peer)
     {
-        if (HostResolver.Read(peer.Address.Host) is { } address)
+        if (HostResolver.ParseAddress(peer.Address.Host) is { } address)
         {
-            peer.Found = [address];
+            peer.ResolvedAddresses = [address];
             Enter(peer);
             return;
         }
@@ -40,13 +40,13 @@ internal sealed class TcpDialer(TcpTransport transport)
         try
         {
             IPAddress[] found = await FindAsync(address).ConfigureAwait(false);
-            return (await _connector.ConnectAsync(found, address.Port, seen: 0, isQuestion: true)
+            return (await _connector.ConnectAsync(found, address.Port, seen: 0, isIdentityQuery: true)
                 .ConfigureAwait(false)).Node.Id;
         }
         catch (Exception e)
         {
-            _failures.Record(address, e, name: null, isNews: false);
-            return transport.IsClosed || e is HandshakeException { IsPassing: true } ? null : NodeId.None;
+            _failures.Record(address, e, name: null, isNoteworthy: false);
+            return transport.IsClosed || e is HandshakeException { IsTransient: true } ? null : NodeId.None;
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class TcpDialer(TcpTransport transport)
     {
         try
         {
-            peer.Found = await FindAsync(peer.Address).ConfigureAwait(false);
+            peer.ResolvedAddresses = await FindAsync(peer.Address).ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -127,7 +127,7 @@ internal sealed class TcpDialer(TcpTransport transport)
         if (peer.WasAlias)
         {
             // Only identify the node, because a new connection would replace a working connection to it.
-            (_, Peer node) = await ConnectAsync(isQuestion: true).ConfigureAwait(false);
+            (_, Peer node) = await ConnectAsync(isIdentityQuery: true).ConfigureAwait(false);
             if (node.Address != peer.Address)
             {
                 return transport.Peers.GetOrAdd(node.Address);
@@ -136,10 +136,10 @@ internal sealed class TcpDialer(TcpTransport transport)
             peer.WasAlias = false;
         }
 
-        return (await ConnectAsync(isQuestion: false).ConfigureAwait(false)).Owner;
+        return (await ConnectAsync(isIdentityQuery: false).ConfigureAwait(false)).Owner;
 
-        Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(bool isQuestion) =>
-            _connector.ConnectAsync(peer.Found, peer.Address.Port, peer.State.Dialing.Seen, isQuestion);
+        Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(bool isIdentityQuery) =>
+            _connector.ConnectAsync(peer.ResolvedAddresses, peer.Address.Port, peer.State.Dialing.Seen, isIdentityQuery);
     }
 
     /// <summary>Records a failed dial. It must not throw, or the peer would stay in the dialling state and keep its
@@ -178,6 +178,6 @@ internal sealed class TcpDialer(TcpTransport transport)
         };
 
         // Log before signalling, so that code that sees the signal finds the log entry.
-        return _failures.Record(peer.Address, e, peer.Name, peer.State.TryTakeLine());
+        return _failures.Record(peer.Address, e, peer.Name, peer.State.ShouldLogFailure());
     }
 }

@@ -13,12 +13,12 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
         transport.CreateLog("connections that could not be accepted", limit: 1, TimeSpan.FromMinutes(1));
 
     private readonly RateLimitedLog _handshakeLog = transport.CreateLog("rejected connections");
-    private readonly RefusalPace _pace = new(transport.TimeProvider);
+    private readonly RefusalLogThrottle _logThrottle = new(transport.TimeProvider);
 
     /// <summary>Limits the log entries about health checks. Suppressed entries are not reported, because the counter
     /// includes them.</summary>
-    private readonly RateLimit _healthLines = new(transport.TimeProvider, limit: 10, TimeSpan.FromSeconds(1));
-    private readonly TcpRefusals _refusals = new(transport.TimeProvider);
+    private readonly RateLimit _healthCheckLogLimit = new(transport.TimeProvider, limit: 10, TimeSpan.FromSeconds(1));
+    private readonly RefusedConnectionCloser _refusals = new(transport.TimeProvider);
     private readonly HandshakeGate _gate = new(transport.Limits, transport.TimeProvider);
 
     /// <summary>Runs until the transport closes. Survives every error of a single connection.</summary>
@@ -87,7 +87,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
             return;
         }
 
-        _ = transport.Loops.ObserveAsync("accepting a connection", IntroduceAsync(socket, remote));
+        _ = transport.Loops.ObserveAsync("accepting a connection", HandshakeAsync(socket, remote));
     }
 
     /// <summary>Refuses a connection because a limit is reached.</summary>
@@ -96,7 +96,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
         // Count first, so that code that sees the connection close finds it counted.
         transport.Counters.Failed(full.Reason);
         string text = full.Message;
-        if (_pace.TryTake(remote.Host, ref text) && _handshakeLog.TryAcquire())
+        if (_logThrottle.ShouldLog(remote.Host, ref text) && _handshakeLog.TryAcquire())
         {
             TransportLog.NoRoom(transport.Logger, remote.ToString(), text);
         }
@@ -104,7 +104,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
         _refusals.Refuse(socket, full);
     }
 
-    private async Task IntroduceAsync(Socket socket, RemoteEnd remote)
+    private async Task HandshakeAsync(Socket socket, RemoteEnd remote)
     {
         using CancellationTokenSource handshake = new(transport.Limits.HandshakeTimeout, transport.TimeProvider);
         if (!_gate.TryEnter(remote.Host, handshake, out string? reached))
@@ -157,7 +157,7 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
             return;
         }
 
-        if (problem is HandshakeException { Answer: not null })
+        if (problem is HandshakeException { ReplyText: not null })
         {
             _refusals.Close(socket, upgraded.Stream);
             return;
@@ -176,21 +176,21 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
     private async Task<TcpConnection?> AcceptAsync(
         Socket socket, UpgradedStream upgraded, RemoteEnd remote, CancellationToken cancellationToken)
     {
-        Introduction introduction = await transport.Handshake
+        HandshakeResult result = await transport.Handshake
             .AcceptAsync(upgraded, remote.EndPoint.Address, transport.Claims.CheckAsync, cancellationToken)
             .ConfigureAwait(false);
-        if (introduction.IsQuestion)
+        if (result.IsIdentityQuery)
         {
             return null;
         }
 
-        if (introduction.Proof.KeyId == PeerProof.Plain)
+        if (result.Proof.KeyId == PeerProof.Plain)
         {
             transport.Refused.Forget(remote.Host.ToString(), TransportFailureReason.NotEncrypted);
         }
 
         transport.Counters.Accepted();
-        return new TcpConnection(transport, socket, upgraded.Stream, introduction, dialled: false);
+        return new TcpConnection(transport, socket, upgraded.Stream, result, dialled: false);
     }
 
     /// <summary>Waits until the other side has sent something.</summary>
@@ -236,12 +236,12 @@ internal sealed class TcpListenerLoop(TcpTransport transport, Socket listener)
         transport.Counters.Failed(reason);
         if (reason == TransportFailureReason.Silent)
         {
-            if (transport.Logger.IsEnabled(LogLevel.Debug) && _healthLines.TryAcquire())
+            if (transport.Logger.IsEnabled(LogLevel.Debug) && _healthCheckLogLimit.TryAcquire())
             {
                 TransportLog.HealthCheck(transport.Logger, remote?.ToString() ?? "An unknown peer");
             }
         }
-        else if (reason != TransportFailureReason.Self && _pace.TryTake(remote!.Host, ref text)
+        else if (reason != TransportFailureReason.Self && _logThrottle.ShouldLog(remote!.Host, ref text)
             && _handshakeLog.TryAcquire())
         {
             // A connection to this node itself is logged by the dialling side.

@@ -18,7 +18,7 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
     public bool WasAlias { get; set; }
 
     /// <summary>Gets or sets the IP addresses of the host; set before a dial takes a slot.</summary>
-    public IPAddress[] Found { get; set; } = [];
+    public IPAddress[] ResolvedAddresses { get; set; } = [];
 
     /// <summary>Gets or sets why the node at this address rejected this node's key or certificate; null if it has not,
     /// or has connected or stopped since.</summary>

@@ -22,7 +22,7 @@ internal static class TcpSockets
             Socket socket = ListenAtFirst(
                 [.. found.Where(static ip => !IPAddress.IsLoopback(ip)), .. found.Where(IPAddress.IsLoopback)],
                 address.Port);
-            if (HostResolver.Read(address.Host) is null)
+            if (HostResolver.ParseAddress(address.Host) is null)
             {
                 LogAddress(context, ((IPEndPoint)socket.LocalEndPoint!).Address);
             }

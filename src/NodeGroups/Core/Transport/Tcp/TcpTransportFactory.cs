@@ -61,5 +61,5 @@ public sealed class TcpTransportFactory : ITransportFactory
     }
 
     internal static bool IsLoopback(string host) =>
-        HostResolver.Read(host) is { } address ? IPAddress.IsLoopback(address) : host == "localhost";
+        HostResolver.ParseAddress(host) is { } address ? IPAddress.IsLoopback(address) : host == "localhost";
 }

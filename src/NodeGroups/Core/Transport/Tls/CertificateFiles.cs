@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace NodeGroups.Transport;
 
 /// <summary>A certificate with the file and line from which it was read, for error messages.</summary>
-internal sealed record FiledCertificate(X509Certificate2 Certificate, string Place);
+internal sealed record LocatedCertificate(X509Certificate2 Certificate, string Location);
 
 /// <summary>Reads certificates from PEM files.</summary>
 internal static class CertificateFiles
@@ -13,11 +13,11 @@ internal static class CertificateFiles
     /// <param name="path">The file, for messages.</param>
     /// <param name="bytes">Its content, one character for each byte.</param>
     /// <exception cref="InvalidDataException">The file has none, or one that cannot be read.</exception>
-    public static List<FiledCertificate> Parse(string path, string bytes)
+    public static List<LocatedCertificate> Parse(string path, string bytes)
     {
         List<PemBlock> blocks = PemFile.Parse(path, bytes);
-        List<FiledCertificate> certificates = [.. blocks.Where(static block => !PrivateKeyFile.IsKey(block))
-            .Select(static block => new FiledCertificate(Load(block), block.Place))];
+        List<LocatedCertificate> certificates = [.. blocks.Where(static block => !PrivateKeyFile.IsKey(block))
+            .Select(static block => new LocatedCertificate(Load(block), block.Location))];
         if (certificates.Count > 0)
         {
             return certificates;
@@ -86,12 +86,12 @@ internal static class CertificateFiles
         if (converter is not null)
         {
             throw new InvalidDataException(
-                $"{block.Place}: the format BEGIN {block.Label} is not supported. Convert the file with: {converter} "
+                $"{block.Location}: the format BEGIN {block.Label} is not supported. Convert the file with: {converter} "
                 + "-in FILE.");
         }
 
         byte[] data = block.Decode();
-        string damaged = $"{block.Place}: the certificate cannot be read, because it is incomplete or corrupt.";
+        string damaged = $"{block.Location}: the certificate cannot be read, because it is incomplete or corrupt.";
         try
         {
             X509Certificate2 certificate = X509CertificateLoader.LoadCertificate(data);

@@ -9,8 +9,8 @@ namespace NodeGroups.Transport;
 /// certificate that the node issues to itself from a cluster key. Thread-safe.</summary>
 internal sealed class CredentialStore : IDisposable
 {
-    /// <summary>The maximum number of peers for which <see cref="WarnOfChance"/> logs a warning.</summary>
-    private const int ChanceLimit = 8;
+    /// <summary>The maximum number of peers for which <see cref="WarnOfGenericName"/> logs a warning.</summary>
+    private const int GenericNameWarningLimit = 8;
 
     /// <summary>How often the files are polled. File watchers miss changes of mounted secrets, which swap a symbolic
     /// link.</summary>
@@ -22,18 +22,18 @@ internal sealed class CredentialStore : IDisposable
     private static readonly TimeSpan s_validity = TimeSpan.FromDays(7);
 
     /// <summary>The longest time before the expiry of a user-supplied certificate at which the node warns.</summary>
-    private static readonly TimeSpan s_endWarning = TimeSpan.FromDays(7);
+    private static readonly TimeSpan s_expiryWarningDuration = TimeSpan.FromDays(7);
     private readonly Lock _gate = new();
     private readonly TransportContext _context;
     private readonly ClusterSecurity _security;
     private readonly ILogger _logger;
     private readonly HashSet<(string File, UnixFileMode Mode)> _exposed = [];
-    private readonly HashSet<string?> _admittedByChance = [];
+    private readonly HashSet<string?> _admittedByGenericName = [];
     private readonly bool _isMember;
     private Credentials _current;
     private Credentials? _previous;
     private Content _content;
-    private long _lookedAt;
+    private long _polledAt;
     private DateTimeOffset _warnsAgain;
     private int _isReading;
     private bool _hasFailed;
@@ -71,10 +71,10 @@ internal sealed class CredentialStore : IDisposable
                 exception);
         }
 
-        _lookedAt = context.TimeProvider.GetTimestamp();
+        _polledAt = context.TimeProvider.GetTimestamp();
         LogUse();
-        WarnOfEnd();
-        WarnOfReaders();
+        WarnOfExpiry();
+        WarnOfReadableSecrets();
         if (security.Source is CertificateSource files && !_current.Accepts(_current.OwnNames))
         {
             TransportLog.OwnNameNotAccepted(logger, files.Certificate, string.Join(", ", _current.PeerNames));
@@ -109,7 +109,7 @@ internal sealed class CredentialStore : IDisposable
         {
             lock (_gate)
             {
-                return OwnCertificateCheck.FindLapse(_current, Now);
+                return OwnCertificateCheck.FindValidityProblem(_current, Now);
             }
         }
     }
@@ -118,7 +118,7 @@ internal sealed class CredentialStore : IDisposable
     /// <param name="peers">The proofs of the open connections. They are read only if a file has changed.</param>
     public void Refresh(IEnumerable<PeerProof> peers)
     {
-        if (_security.Source is not KeySource && _context.TimeProvider.GetElapsedTime(_lookedAt) >= FileInterval)
+        if (_security.Source is not KeySource && _context.TimeProvider.GetElapsedTime(_polledAt) >= FileInterval)
         {
             ReadAgain(peers);
         }
@@ -152,7 +152,7 @@ internal sealed class CredentialStore : IDisposable
                     LogUse();
                 }
 
-                WarnOfEnd();
+                WarnOfExpiry();
             }
         }
         catch (Exception exception) when (IsExpected(exception))
@@ -162,22 +162,22 @@ internal sealed class CredentialStore : IDisposable
         }
         finally
         {
-            _lookedAt = _context.TimeProvider.GetTimestamp();
+            _polledAt = _context.TimeProvider.GetTimestamp();
             Volatile.Write(ref _isReading, 0);
         }
     }
 
     /// <summary>Warns once about a peer that was admitted only by a generic name, such as <c>localhost</c>.</summary>
-    public void WarnOfChance(PeerProof proof)
+    public void WarnOfGenericName(PeerProof proof)
     {
-        if (!proof.SharesNameByChance)
+        if (!proof.SharesOnlyGenericName)
         {
             return;
         }
 
         lock (_gate)
         {
-            if (_admittedByChance.Count < ChanceLimit && _admittedByChance.Add(proof.Identity))
+            if (_admittedByGenericName.Count < GenericNameWarningLimit && _admittedByGenericName.Add(proof.Identity))
             {
                 TransportLog.AdmittedByChance(_logger, Credentials.Quote(string.Join(", ", proof.Names)));
             }
@@ -204,7 +204,7 @@ internal sealed class CredentialStore : IDisposable
         try
         {
             Credentials created = Create(content);
-            if (FindBreak(created, peers) is { } problem)
+            if (FindIncompatibility(created, peers) is { } problem)
             {
                 created.Dispose();
                 throw new InvalidDataException(problem);
@@ -214,7 +214,7 @@ internal sealed class CredentialStore : IDisposable
             _previous = _current;
             _current = created;
             _content = content;
-            WarnOfReaders();
+            WarnOfReadableSecrets();
             return true;
         }
         catch (Exception exception) when (IsExpected(exception))
@@ -226,7 +226,7 @@ internal sealed class CredentialStore : IDisposable
 
     /// <summary>Returns why the running cluster would reject otherwise valid credentials; null if it would accept
     /// them.</summary>
-    private string? FindBreak(Credentials created, IReadOnlyList<PeerProof> peers)
+    private string? FindIncompatibility(Credentials created, IReadOnlyList<PeerProof> peers)
     {
         if (_security.Source is CertificateSource)
         {
@@ -252,12 +252,12 @@ internal sealed class CredentialStore : IDisposable
 
     /// <summary>Warns daily during the last quarter of a user-supplied certificate's lifetime, but for at most a week.
     /// Short-lived certificates are normally renewed earlier, after two thirds of their lifetime.</summary>
-    private void WarnOfEnd()
+    private void WarnOfExpiry()
     {
         X509Certificate2 own = _current.Own.TargetCertificate;
         TimeSpan ahead = (own.NotAfter - own.NotBefore) / 4;
         if (_security.Source is CertificateSource files && Now >= _warnsAgain
-            && own.NotAfter - Now < (ahead < s_endWarning ? ahead : s_endWarning))
+            && own.NotAfter - Now < (ahead < s_expiryWarningDuration ? ahead : s_expiryWarningDuration))
         {
             _warnsAgain = Now.AddDays(1);
             TransportLog.CertificateEnds(_logger, files.Certificate, own.NotAfter.ToUniversalTime());
@@ -265,7 +265,7 @@ internal sealed class CredentialStore : IDisposable
     }
 
     /// <summary>Warns about world-readable secret files, once for each file and mode.</summary>
-    private void WarnOfReaders()
+    private void WarnOfReadableSecrets()
     {
         foreach (string file in SecretFiles().Where(File.Exists))
         {
@@ -312,7 +312,7 @@ internal sealed class CredentialStore : IDisposable
             Own = SslStreamCertificateContext.Create(own, additionalCertificates: null, offline: true),
             Authorities = roots,
             KeyIds = [.. authorities.Select(static authority => authority.KeyId)],
-            Basis = authorities[0].KeyId,
+            Fingerprint = authorities[0].KeyId,
             IssuedAt = now,
             RenewAfter = now + s_clockTolerance,
         };
@@ -320,10 +320,10 @@ internal sealed class CredentialStore : IDisposable
 
     private Credentials FromFiles(CertificateSource files, CertificateContent content)
     {
-        List<FiledCertificate> own = CertificateFiles.Parse(files.Certificate, content.Certificate);
+        List<LocatedCertificate> own = CertificateFiles.Parse(files.Certificate, content.Certificate);
 
         // Put this node's own issuer first, because the status reports the first entry as the one in use.
-        List<FiledCertificate> authorities = [.. CertificateFiles.Parse(files.Authority, content.Authority)
+        List<LocatedCertificate> authorities = [.. CertificateFiles.Parse(files.Authority, content.Authority)
             .OrderByDescending(authority => own.Any(one => one.Certificate.Issuer == authority.Certificate.Subject))];
         X509Certificate2 certificate = CertificateFiles.MakeUsable(PrivateKeyFile.Attach(own, files.Key, content.Key));
         try
@@ -340,7 +340,7 @@ internal sealed class CredentialStore : IDisposable
                     certificate, [.. own.Select(static one => one.Certificate)], offline: true),
                 Authorities = [.. authorities.Select(static one => one.Certificate)],
                 Files = [.. own, .. authorities],
-                Basis = string.Join(',', authorities.Select(static one => one.Certificate.Thumbprint))
+                Fingerprint = string.Join(',', authorities.Select(static one => one.Certificate.Thumbprint))
                     + $" {CertificateNames.Join(names)}",
                 PeerNames = [.. _security.PeerNames],
                 OwnNames = names,
@@ -348,7 +348,7 @@ internal sealed class CredentialStore : IDisposable
             OwnCertificateCheck.ThrowIfUnusable(created, files);
             if (_isMember)
             {
-                OwnCertificateCheck.Prove(created, files, Now);
+                OwnCertificateCheck.ThrowIfPeersWouldReject(created, files, Now);
             }
 
             return created;

@@ -34,11 +34,11 @@ internal sealed class Credentials : IDisposable
     public IReadOnlyList<string> OwnNames { get; init; } = [];
 
     /// <summary>Gets the certificates in the user's files, the node's own first.</summary>
-    public IReadOnlyList<FiledCertificate> Files { get; init; } = [];
+    public IReadOnlyList<LocatedCertificate> Files { get; init; } = [];
 
     /// <summary>Gets a fingerprint of the node's own key, or of its names and authorities. A connection that was made
     /// with another fingerprint is outdated.</summary>
-    public required string Basis { get; init; }
+    public required string Fingerprint { get; init; }
 
     /// <summary>Gets when the node issued its own certificate. A time in the future means that the clock was
     /// wrong.</summary>
@@ -53,7 +53,7 @@ internal sealed class Credentials : IDisposable
     /// <summary>Returns whether a connection is up to date: this node's credentials are unchanged, the peer's key is
     /// still accepted, and its certificate has not expired.</summary>
     public bool IsCurrent(PeerProof proof, DateTimeOffset now) => proof.KeyId == PeerProof.Plain
-        || (proof.Ends > now && proof.Basis == Basis && (KeyIds.Count == 0 || KeyIds.Contains(proof.KeyId)));
+        || (proof.ExpiresAt > now && proof.CredentialFingerprint == Fingerprint && (KeyIds.Count == 0 || KeyIds.Contains(proof.KeyId)));
 
     /// <summary>Returns the rules for checking a peer's certificate at a time: only these authorities, no
     /// downloads.</summary>
@@ -75,7 +75,7 @@ internal sealed class Credentials : IDisposable
     /// <param name="certificate">The certificate; null if the peer presented none.</param>
     /// <param name="chain">The chain that TLS has built, with its errors.</param>
     /// <param name="now">The time at which the chain was checked.</param>
-    public PeerProof Judge(X509Certificate2? certificate, X509Chain? chain, DateTimeOffset now)
+    public PeerProof Validate(X509Certificate2? certificate, X509Chain? chain, DateTimeOffset now)
     {
         if (certificate is null)
         {
@@ -145,14 +145,14 @@ internal sealed class Credentials : IDisposable
         return new PeerProof
         {
             KeyId = keyId ?? PrintableText.From(certificate.Issuer),
-            Basis = Basis,
+            CredentialFingerprint = Fingerprint,
             Identity = CertificateNames.IdentityOf(certificate),
             Name = CallerNameOf(certificate),
             Names = names,
-            SharesNameByChance = PeerNames.Count == 0 && OwnNames.Count > 0
+            SharesOnlyGenericName = PeerNames.Count == 0 && OwnNames.Count > 0
                 && !CertificateNames.MatchBeyondLocalhost(names, OwnNames),
             Id = CertificateNames.NodeIdOf(names),
-            Ends = path.Certificates.Min(static one => (DateTimeOffset)one.NotAfter),
+            ExpiresAt = path.Certificates.Min(static one => (DateTimeOffset)one.NotAfter),
         };
     }
 
@@ -191,6 +191,6 @@ internal sealed class Credentials : IDisposable
     public static string Quote(string name) =>
         PrintableText.From(name.Length <= 200 ? $"'{name}'" : $"'{name[..200]}...'");
 
-    private static PeerProof Refuse(string problem, string answer) =>
-        PeerProof.Refuse(TransportFailureReason.NotTrusted, problem, answer);
+    private static PeerProof Refuse(string problem, string reply) =>
+        PeerProof.Refuse(TransportFailureReason.NotTrusted, problem, reply);
 }

@@ -9,7 +9,7 @@ internal static class OwnCertificateCheck
 {
     /// <summary>The maximum size of the node's certificate chain, which leaves space for the rest of the TLS
     /// handshake.</summary>
-    private const int ChainLimit = OpeningStream.Limit * 3 / 4;
+    private const int ChainLimit = ProtocolSniffingStream.Limit * 3 / 4;
 
     /// <summary>A node both listens and dials.</summary>
     private static readonly (string Name, string Usage)[] s_roles =
@@ -38,7 +38,7 @@ internal static class OwnCertificateCheck
 
     /// <summary>Checks that a peer would accept the certificate, both as a server and as a client.</summary>
     /// <exception cref="InvalidDataException">It would not; the message names file, line and cause.</exception>
-    public static void Prove(Credentials credentials, CertificateSource files, DateTimeOffset now)
+    public static void ThrowIfPeersWouldReject(Credentials credentials, CertificateSource files, DateTimeOffset now)
     {
         foreach ((string role, string usage) in s_roles)
         {
@@ -49,7 +49,7 @@ internal static class OwnCertificateCheck
             }
         }
 
-        string place = credentials.Files[0].Place;
+        string place = credentials.Files[0].Location;
         if (KeyAuthority.KeyIdOf(credentials.Own.TargetCertificate) is not null)
         {
             throw new InvalidDataException(
@@ -57,7 +57,7 @@ internal static class OwnCertificateCheck
                 + "certificate. Use another authority.");
         }
 
-        if (TrialHandshake.FindProblem(credentials, now) is { } problem)
+        if (SelfTestHandshake.FindProblem(credentials, now) is { } problem)
         {
             throw new InvalidDataException(
                 $"{place}: this system's TLS library cannot use the certificate. Issue a certificate that allows "
@@ -82,7 +82,7 @@ internal static class OwnCertificateCheck
 
     /// <summary>Describes the certificate in the node's chain that is expired or not yet valid, with file and date;
     /// null if there is none.</summary>
-    public static string? FindLapse(Credentials credentials, DateTimeOffset now)
+    public static string? FindValidityProblem(Credentials credentials, DateTimeOffset now)
     {
         if (credentials.Files.All(one => Credentials.DescribeTime(one.Certificate, now) is null))
         {
@@ -91,28 +91,28 @@ internal static class OwnCertificateCheck
 
         // A bundle may have an expired certificate that nothing depends on.
         using TrustPath path = FindPath(credentials, credentials, now);
-        return path.Problems.HasFlag(X509ChainStatusFlags.NotTimeValid) ? DescribeLapse(credentials, path, now) : null;
+        return path.Problems.HasFlag(X509ChainStatusFlags.NotTimeValid) ? DescribeValidityProblem(credentials, path, now) : null;
     }
 
-    private static string DescribeLapse(Credentials credentials, TrustPath path, DateTimeOffset now)
+    private static string DescribeValidityProblem(Credentials credentials, TrustPath path, DateTimeOffset now)
     {
         foreach (X509Certificate2 certificate in path.Certificates)
         {
             if (Credentials.DescribeTime(certificate, now) is { } lapse)
             {
-                FiledCertificate filed = credentials.Files.FirstOrDefault(
+                LocatedCertificate filed = credentials.Files.FirstOrDefault(
                     one => one.Certificate.Thumbprint == certificate.Thumbprint, credentials.Files[0]);
-                return $"{filed.Place}: the certificate {Credentials.Quote(certificate.Subject)} {lapse}";
+                return $"{filed.Location}: the certificate {Credentials.Quote(certificate.Subject)} {lapse}";
             }
         }
 
-        return $"{credentials.Files[0].Place}: the certificate is not valid at the current time";
+        return $"{credentials.Files[0].Location}: the certificate is not valid at the current time";
     }
 
     private static string Explain(
         Credentials credentials, CertificateSource files, TrustPath path, string role, DateTimeOffset now)
     {
-        string place = credentials.Files[0].Place;
+        string place = credentials.Files[0].Location;
         if ((path.Problems & (X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0)
         {
             return $"{place}: the certificate was issued by {Credentials.Quote(path.Certificates[^1].Issuer)}, which "
@@ -122,7 +122,7 @@ internal static class OwnCertificateCheck
 
         if (path.Problems.HasFlag(X509ChainStatusFlags.NotTimeValid))
         {
-            return $"{DescribeLapse(credentials, path, now)}.";
+            return $"{DescribeValidityProblem(credentials, path, now)}.";
         }
 
         if (path.Problems.HasFlag(X509ChainStatusFlags.NotSignatureValid))

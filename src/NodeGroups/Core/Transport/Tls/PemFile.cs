@@ -5,8 +5,8 @@ namespace NodeGroups.Transport;
 /// <summary>A certificate or key in a PEM file.</summary>
 /// <param name="Label">The words after <c>BEGIN</c>.</param>
 /// <param name="Body">The text between the two markers.</param>
-/// <param name="Place">The file and the line at which it begins.</param>
-internal sealed record PemBlock(string Label, string Body, string Place)
+/// <param name="Location">The file and the line at which it begins.</param>
+internal sealed record PemBlock(string Label, string Body, string Location)
 {
     private string Advice =>
         Body.Contains("\\n", StringComparison.Ordinal)
@@ -25,12 +25,12 @@ internal sealed record PemBlock(string Label, string Body, string Place)
         catch (FormatException exception)
         {
             throw new InvalidDataException(
-                $"{Place}: the text after BEGIN {Label} is not valid base64. {Advice}", exception);
+                $"{Location}: the text after BEGIN {Label} is not valid base64. {Advice}", exception);
         }
     }
 
     /// <summary>Omits the body, which may be a private key.</summary>
-    public override string ToString() => Place;
+    public override string ToString() => Location;
 }
 
 /// <summary>Parses a PEM file into its certificates and keys. The file may be a concatenation of several
@@ -62,7 +62,7 @@ internal static partial class PemFile
         {
             RefuseOtherFormats(path, text, position, begin.Index);
             string label = begin.Groups["label"].Value;
-            string place = PlaceOf(path, text, begin.Index);
+            string place = LocationOf(path, text, begin.Index);
             if (!begin.Groups["begin"].Success)
             {
                 throw new InvalidDataException(
@@ -107,13 +107,13 @@ internal static partial class PemFile
         if (BinaryStart.Match(between) is { Success: true } binary)
         {
             throw new InvalidDataException(
-                $"{PlaceOf(path, text, from + binary.Index)}: {DescribeBinary(between.AsSpan(binary.Index))}");
+                $"{LocationOf(path, text, from + binary.Index)}: {DescribeBinary(between.AsSpan(binary.Index))}");
         }
 
         if (between.IndexOf(EncodedMarker, StringComparison.Ordinal) is >= 0 and int encoded)
         {
             throw new InvalidDataException(
-                $"{PlaceOf(path, text, from + encoded)}: the PEM data is itself base64-encoded. Decode the file with "
+                $"{LocationOf(path, text, from + encoded)}: the PEM data is itself base64-encoded. Decode the file with "
                 + "base64 -d.");
         }
 
@@ -121,7 +121,7 @@ internal static partial class PemFile
             static start => FirstMarker.StartsWith(start.Value, StringComparison.Ordinal)) is { } cut)
         {
             throw new InvalidDataException(
-                $"{PlaceOf(path, text, from + cut.Index)}: a BEGIN line is truncated.");
+                $"{LocationOf(path, text, from + cut.Index)}: a BEGIN line is truncated.");
         }
     }
 
@@ -135,6 +135,6 @@ internal static partial class PemFile
                 + "key, use openssl pkey instead.";
     }
 
-    private static string PlaceOf(string path, string text, int index) =>
+    private static string LocationOf(string path, string text, int index) =>
         $"{path}, line {text.AsSpan(0, index).Count('\n') + 1}";
 }

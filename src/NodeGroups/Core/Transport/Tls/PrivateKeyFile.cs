@@ -17,7 +17,7 @@ internal static class PrivateKeyFile
     /// <param name="path">The key file, for messages.</param>
     /// <param name="bytes">Its content, one character for each byte.</param>
     /// <exception cref="InvalidDataException">The file has no key for it; the message names the cause.</exception>
-    public static X509Certificate2 Attach(IReadOnlyList<FiledCertificate> certificates, string path, string bytes)
+    public static X509Certificate2 Attach(IReadOnlyList<LocatedCertificate> certificates, string path, string bytes)
     {
         PemBlock[] keys = [.. PemFile.Parse(path, bytes).Where(IsKey)];
         if (keys.Length == 0)
@@ -27,20 +27,20 @@ internal static class PrivateKeyFile
 
         X509Certificate2 own =
             keys.Select(key => TryAttach(certificates[0], key, out _)).FirstOrDefault(static one => one is not null)
-            ?? throw new InvalidDataException($"{keys[0].Place}: {Explain(certificates, keys[0])}");
+            ?? throw new InvalidDataException($"{keys[0].Location}: {Explain(certificates, keys[0])}");
         using AsymmetricAlgorithm? signer = own.GetRSAPrivateKey() ?? (AsymmetricAlgorithm?)own.GetECDsaPrivateKey();
         if (signer is null)
         {
             own.Dispose();
             throw new InvalidDataException(
-                $"{certificates[0].Place}: the certificate does not allow RSA or ECDSA signatures. Issue it for an RSA "
+                $"{certificates[0].Location}: the certificate does not allow RSA or ECDSA signatures. Issue it for an RSA "
                 + "or ECDSA key, with the key usage digitalSignature.");
         }
 
         return own;
     }
 
-    private static X509Certificate2? TryAttach(FiledCertificate certificate, PemBlock key, out string? reason)
+    private static X509Certificate2? TryAttach(LocatedCertificate certificate, PemBlock key, out string? reason)
     {
         reason = null;
         try
@@ -57,7 +57,7 @@ internal static class PrivateKeyFile
         }
     }
 
-    private static string Explain(IReadOnlyList<FiledCertificate> certificates, PemBlock key)
+    private static string Explain(IReadOnlyList<LocatedCertificate> certificates, PemBlock key)
     {
         if (key.Label == "ENCRYPTED PRIVATE KEY" || key.Body.Contains("Proc-Type:", StringComparison.Ordinal))
         {
@@ -81,19 +81,19 @@ internal static class PrivateKeyFile
                 + "for an RSA or ECDSA key.";
         }
 
-        foreach (FiledCertificate later in certificates.Skip(1))
+        foreach (LocatedCertificate later in certificates.Skip(1))
         {
             using X509Certificate2? attached = TryAttach(later, key, out _);
             if (attached is not null)
             {
-                return $"the private key belongs to the certificate at {later.Place}, which is not the first in its "
+                return $"the private key belongs to the certificate at {later.Location}, which is not the first in its "
                     + "file. Put the node's own certificate first, followed by its issuers.";
             }
         }
 
         // .NET has no specific exception for a mismatched key, so the cause may also be the system's cryptography.
         TryAttach(certificates[0], key, out string? reason)?.Dispose();
-        return $"the private key does not belong to the certificate at {certificates[0].Place}. Replace both files "
+        return $"the private key does not belong to the certificate at {certificates[0].Location}. Replace both files "
             + $"together. If they do belong together, this system does not support them. The system reported: {reason}";
     }
 

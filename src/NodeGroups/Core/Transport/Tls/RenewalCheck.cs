@@ -16,7 +16,7 @@ internal static class RenewalCheck
         string? problem = CheckIdentity(current, renewed)
             ?? CheckAuthority(current, renewed, now)
             ?? CheckNames(current, renewed, peers);
-        return problem is null ? null : $"{renewed.Files[0].Place}: {problem}";
+        return problem is null ? null : $"{renewed.Files[0].Location}: {problem}";
     }
 
     private static string? CheckIdentity(Credentials current, Credentials renewed)

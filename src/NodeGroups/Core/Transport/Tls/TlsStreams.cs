@@ -27,7 +27,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
     public async ValueTask<UpgradedStream> UpgradeAsync(
         Socket socket, bool dialled, CancellationToken cancellationToken)
     {
-        OpeningStream opening = new(new NetworkStream(socket, ownsSocket: true));
+        ProtocolSniffingStream opening = new(new NetworkStream(socket, ownsSocket: true));
         if (dialled)
         {
             return await DialAsync(opening, cancellationToken).ConfigureAwait(false);
@@ -39,7 +39,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             return await AcceptAsync(opening, cancellationToken).ConfigureAwait(false);
         }
 
-        opening.Forget();
+        opening.StopRecording();
         bool isNode = first == HandshakeMessage.Magic[0];
         return new UpgradedStream(opening, allowsPlain || !isNode ? PeerProof.None : RefusePlain(store.Current));
     }
@@ -83,7 +83,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             "the cluster requires a certificate. Set CertificateFile, CertificateKeyFile and AuthorityFile under "
             + "NodeGroups__Security.");
 
-    private async ValueTask<UpgradedStream> AcceptAsync(OpeningStream opening, CancellationToken cancellationToken)
+    private async ValueTask<UpgradedStream> AcceptAsync(ProtocolSniffingStream opening, CancellationToken cancellationToken)
     {
         Credentials credentials = store.Current;
         Verdict verdict = new(credentials, store.Now);
@@ -91,12 +91,12 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         try
         {
             await tls.AuthenticateAsServerAsync(
-                CreateServerOptions(credentials, verdict.Time, verdict.Find), cancellationToken).ConfigureAwait(false);
+                CreateServerOptions(credentials, verdict.Time, verdict.Validate), cancellationToken).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is AuthenticationException or IOException)
         {
             // A node finishes TLS even with a peer that it refuses, so this is not a node's refusal.
-            string problem = FindOldVersion(opening.Opening) ?? RefusalHistory.EndedDuringTls;
+            string problem = FindOldVersion(opening.FirstBytes) ?? RefusalHistory.EndedDuringTls;
             await tls.DisposeAsync().ConfigureAwait(false);
             throw new HandshakeException(TransportFailureReason.NotTrusted, problem);
         }
@@ -106,11 +106,11 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             throw;
         }
 
-        opening.Forget();
+        opening.StopRecording();
         return Admit(tls, verdict.Proof);
     }
 
-    private async ValueTask<UpgradedStream> DialAsync(OpeningStream opening, CancellationToken cancellationToken)
+    private async ValueTask<UpgradedStream> DialAsync(ProtocolSniffingStream opening, CancellationToken cancellationToken)
     {
         Credentials credentials = store.Current;
         Verdict verdict = new(credentials, store.Now);
@@ -118,13 +118,13 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         try
         {
             await tls.AuthenticateAsClientAsync(
-                CreateClientOptions(credentials, verdict.Time, verdict.Find), cancellationToken).ConfigureAwait(false);
-            opening.Forget();
+                CreateClientOptions(credentials, verdict.Time, verdict.Validate), cancellationToken).ConfigureAwait(false);
+            opening.StopRecording();
             return Admit(tls, verdict.Proof);
         }
         catch (Exception exception) when (exception is AuthenticationException or IOException)
         {
-            HandshakeException reason = Explain(opening.Opening, hasEnded: exception is IOException);
+            HandshakeException reason = Explain(opening.FirstBytes, hasEnded: exception is IOException);
             await tls.DisposeAsync().ConfigureAwait(false);
             throw reason;
         }
@@ -137,7 +137,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
 
     private UpgradedStream Admit(SslStream tls, PeerProof proof)
     {
-        store.WarnOfChance(proof);
+        store.WarnOfGenericName(proof);
         return new UpgradedStream(tls, proof);
     }
 
@@ -166,7 +166,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
                 IsPlainPeer = true,
 
                 // Only an explicit reject message counts as a refusal.
-                IsPassing = true,
+                IsTransient = true,
             };
         }
 
@@ -175,7 +175,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             ? new HandshakeException(
                 TransportFailureReason.Truncated, "the peer closed the connection during the TLS handshake.")
             {
-                IsPassing = true,
+                IsTransient = true,
             }
             : new HandshakeException(
                 TransportFailureReason.NotTrusted, FindOldVersion(opening) ?? "the TLS handshake failed.");
@@ -200,12 +200,12 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         /// <summary>Gets the time at which certificates are checked.</summary>
         public DateTimeOffset Time => time;
 
-        public PeerProof Proof { get; private set; } = credentials.Judge(null, null, time);
+        public PeerProof Proof { get; private set; } = credentials.Validate(null, null, time);
 
         /// <summary>Validates the peer's certificate, but always lets the TLS handshake finish.</summary>
-        public bool Find(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+        public bool Validate(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
-            Proof = credentials.Judge(certificate as X509Certificate2, chain, time);
+            Proof = credentials.Validate(certificate as X509Certificate2, chain, time);
             return true;
         }
     }

@@ -13,7 +13,7 @@ namespace NodeGroups.Runtime;
 internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
 {
     /// <summary>The time that subscribers get to finish if there is no host. Handlers get the same time.</summary>
-    private static readonly TimeSpan s_stopLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_shutdownTimeout = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _stop = new();
@@ -114,7 +114,7 @@ internal sealed class ApplicationHandlers(Node node, ApplicationScopes scopes)
             return;
         }
 
-        TimeSpan limit = hostTimeout.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_stopLimit;
+        TimeSpan limit = hostTimeout.CanBeCanceled ? Timeout.InfiniteTimeSpan : s_shutdownTimeout;
         await Task.WhenAll(subscribers.Select(static one => one.Running))
             .WaitAsync(limit, node.Runtime.Platform.Clock, hostTimeout)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

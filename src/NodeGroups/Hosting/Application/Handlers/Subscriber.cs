@@ -66,11 +66,11 @@ internal sealed class Subscriber<TService, T>(
     /// The minimum time between two log entries about losses. Entries are delayed instead of suppressed, so the last
     /// entry has the totals.
     /// </summary>
-    private static readonly TimeSpan s_lossPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_lossLogInterval = TimeSpan.FromSeconds(1);
 
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _callLock = new(1);
     private readonly SubscriberDiagnostics _diagnostics = new(context, subscription.Topic.Name, typeof(TService));
-    private readonly OpenLoss _loss = new(subscription);
+    private readonly PendingLoss _loss = new(subscription);
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -125,7 +125,7 @@ internal sealed class Subscriber<TService, T>(
             if (report.Dropped + report.Lost > 0)
             {
                 _diagnostics.OnLoss(subscription.Dropped, subscription.Lost);
-                await Task.Delay(s_lossPause, context.Options.TimeProvider, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(s_lossLogInterval, context.Options.TimeProvider, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
@@ -154,8 +154,8 @@ internal sealed class Subscriber<TService, T>(
     private async ValueTask<Exception?> CallAsync<TArgument>(
         Func<TService, TArgument, CancellationToken, Task> function, TArgument argument, CancellationToken stop)
     {
-        await _turn.WaitAsync(CancellationToken.None).ConfigureAwait(false);
-        _diagnostics.OnCallStarted(isOnLoss: argument is OpenLoss);
+        await _callLock.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        _diagnostics.OnCallStarted(isOnLoss: argument is PendingLoss);
         context.Subscriptions.Readers?.OnCallStarted();
         try
         {
@@ -177,7 +177,7 @@ internal sealed class Subscriber<TService, T>(
         {
             context.Subscriptions.Readers?.OnCallEnded();
             _diagnostics.OnCallEnded();
-            _turn.Release();
+            _callLock.Release();
         }
     }
 }

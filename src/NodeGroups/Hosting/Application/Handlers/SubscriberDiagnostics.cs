@@ -14,7 +14,7 @@ internal sealed partial class SubscriberDiagnostics
     private readonly NodeRuntime _runtime;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly RateLimitedLog _lines;
+    private readonly RateLimitedLog _logLimit;
     private readonly string _topic;
     private readonly string _service;
     private long _callStart = NoCall;
@@ -27,7 +27,7 @@ internal sealed partial class SubscriberDiagnostics
         _logger = context.Logger;
         _topic = topic;
         _service = ExceptionText.NameOf(service);
-        _lines = new RateLimitedLog(context.Options.TimeProvider, count => LogLeftOut(_logger, count, _service, _topic));
+        _logLimit = new RateLimitedLog(context.Options.TimeProvider, count => LogLeftOut(_logger, count, _service, _topic));
     }
 
     public void OnCallStarted(bool isOnLoss)
@@ -63,7 +63,7 @@ internal sealed partial class SubscriberDiagnostics
     public void OnMessageFailed(RumorId message, Exception exception)
     {
         RuntimeDiagnostics.SubscriberFailed(_runtime.MetricTag, _topic);
-        if (_lines.TryAcquire())
+        if (_logLimit.TryAcquire())
         {
             LogMessageFailed(_logger, _service, _topic, message, exception);
         }
@@ -72,7 +72,7 @@ internal sealed partial class SubscriberDiagnostics
     public void OnLossFailed(Exception exception)
     {
         RuntimeDiagnostics.SubscriberFailed(_runtime.MetricTag, _topic);
-        if (_lines.TryAcquire())
+        if (_logLimit.TryAcquire())
         {
             LogLossFailed(_logger, _service, _topic, exception);
         }

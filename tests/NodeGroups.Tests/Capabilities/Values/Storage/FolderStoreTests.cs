@@ -8,7 +8,7 @@ namespace NodeGroups.Tests.Storage;
 /// <summary>The switch between the files, with crashes and failing disks.</summary>
 internal sealed class FolderStoreTests
 {
-    private static readonly StoreLimits s_small = new() { SwitchBytes = 0, Marks = 1 };
+    private static readonly StoreLimits s_small = new() { SwitchBytes = 0, Tombstones = 1 };
     private static readonly GroupName s_all = GroupName.All;
 
     [Test]
@@ -78,7 +78,7 @@ internal sealed class FolderStoreTests
 
         Assert.That(rig.Disk.Values, Has.Length.LessThan(1000));
         await using FolderStore next = await rig.OpenAsync();
-        Assert.That((next.Read(s_all).Newest, next.Read(s_all).Forgotten), Is.EqualTo((50, 49)));
+        Assert.That((next.Read(s_all).Newest, next.Read(s_all).PrunedStamp), Is.EqualTo((50, 49)));
     }
 
     [Test]

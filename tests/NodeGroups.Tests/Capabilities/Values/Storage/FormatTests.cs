@@ -36,7 +36,7 @@ internal sealed class FormatTests
             Assert.That(limits.Entries, Is.EquivalentTo(new Dictionary<string, Limit> { ["eu"] = new(100) }));
             Assert.That(texts.Entries["größe \"😀\"\\\n"], Is.EqualTo("Zürich"));
             Assert.That(prices.Entries["tea"], Is.EqualTo(3));
-            Assert.That(node.Values.All.Copy.Forgotten, Is.EqualTo(0x01a35ec400000000));
+            Assert.That(node.Values.All.Copy.PrunedStamp, Is.EqualTo(0x01a35ec400000000));
             Assert.That(folder.Path("aside"), Does.Not.Exist);
         }
     }

@@ -44,7 +44,7 @@ internal sealed class StoreRig(FaultyDisk? disk = null)
     public static byte[] Line(string json)
     {
         using MemoryStream line = new();
-        LineWriter.Write(line, new LaterLine(json));
+        LineWriter.Write(line, new UnknownLine(json));
         return line.ToArray();
     }
 

@@ -63,8 +63,8 @@ internal sealed class DialSlotsTests
         DialSlots slots = new(1);
         Assert.That(slots.TryStart(Peer("gossip1"), DialKind.Background), Is.True);
         Assert.That(slots.TryStart(Peer("gossip2"), DialKind.Background), Is.False);
-        Assert.That(slots.TryStart(Peer("call1"), DialKind.Wanted), Is.True, "the application has slots of its own");
-        Assert.That(slots.TryStart(Peer("call2"), DialKind.Wanted), Is.False, "but not without bound");
+        Assert.That(slots.TryStart(Peer("call1"), DialKind.Application), Is.True, "the application has slots of its own");
+        Assert.That(slots.TryStart(Peer("call2"), DialKind.Application), Is.False, "but not without bound");
         slots.Release(DialKind.Background);
         Assert.That(
             slots.Next(out _)?.Address.Host, Is.EqualTo("gossip2"), "a flood of calls does not starve membership");
@@ -77,11 +77,11 @@ internal sealed class DialSlotsTests
         slots.TryStart(Peer("gossip1"), DialKind.Background);
         slots.TryStart(Peer("gossip2"), DialKind.Background);
         slots.TryStart(Peer("gossip3"), DialKind.Background);
-        Assert.That(slots.TryStart(Peer("gossip3"), DialKind.Wanted), Is.True);
-        Assert.That(slots.TryStart(Peer("gossip2"), DialKind.Wanted), Is.False);
-        slots.Release(DialKind.Wanted);
+        Assert.That(slots.TryStart(Peer("gossip3"), DialKind.Application), Is.True);
+        Assert.That(slots.TryStart(Peer("gossip2"), DialKind.Application), Is.False);
+        slots.Release(DialKind.Application);
         Assert.That(slots.Next(out DialKind kind)?.Address.Host, Is.EqualTo("gossip2"));
-        Assert.That(kind, Is.EqualTo(DialKind.Wanted));
+        Assert.That(kind, Is.EqualTo(DialKind.Application));
     }
 
     private TcpPeer Peer(string host) => new((TcpTransport)_node.Transport, new NodeAddress(host, 1));

@@ -11,7 +11,7 @@ internal sealed class PeerDialTests : PeerStateFixture
     {
         Assert.That((Add(membership: true).Dials, State.GetDialKind()), Is.EqualTo((true, DialKind.Background)));
         Assert.That(Add(membership: true).Dials, Is.False);
-        Assert.That((Add().Dials, State.GetDialKind()), Is.EqualTo((true, DialKind.Wanted)));
+        Assert.That((Add().Dials, State.GetDialKind()), Is.EqualTo((true, DialKind.Application)));
         Assert.That(Add().Dials, Is.False);
 
         Assert.That((State.TryStartDial(), State.TryStartDial()), Is.EqualTo((true, false)));
@@ -55,7 +55,7 @@ internal sealed class PeerDialTests : PeerStateFixture
         FailDial();
         State.Detach(Connect(), isQuiet: false);
 
-        Assert.That((Add().Dials, State.GetDialKind()), Is.EqualTo((true, DialKind.Wanted)));
+        Assert.That((Add().Dials, State.GetDialKind()), Is.EqualTo((true, DialKind.Application)));
     }
 
     [Test]
@@ -82,9 +82,9 @@ internal sealed class PeerDialTests : PeerStateFixture
     public void Failure_should_be_logged_only_for_frames_of_the_application_and_not_twice()
     {
         Add(membership: true);
-        Assert.That(State.TryTakeLine(), Is.False);
+        Assert.That(State.ShouldLogFailure(), Is.False);
 
         Add();
-        Assert.That((State.TryTakeLine(), State.TryTakeLine()), Is.EqualTo((true, false)));
+        Assert.That((State.ShouldLogFailure(), State.ShouldLogFailure()), Is.EqualTo((true, false)));
     }
 }

@@ -42,8 +42,8 @@ internal abstract class PeerStateFixture
         Transport,
         socket: null!,
         Stream.Null,
-        new Introduction(
-            new Peer(IdOf(node), NodeAddress.Loopback(1)), new DialNumbers(dial, 0), isProven, IsQuestion: false),
+        new HandshakeResult(
+            new Peer(IdOf(node), NodeAddress.Loopback(1)), new DialNumbers(dial, 0), isProven, IsIdentityQuery: false),
         dialled: false);
 
     protected PeerActions Attach(TcpConnection connection)

@@ -93,10 +93,10 @@ public sealed class TcpAddressClaimTests
         using Socket claimed = RawPeer.Listen(out NodeAddress address);
         using RawPeer asking = await RawPeer.ConnectAsync(node);
         await asking.SendAsync(
-            RawPeer.Introduce(HandshakeKind.Hello, 3, address, new DialNumbers(9, 0)) with { IsQuestion = true });
+            RawPeer.Introduce(HandshakeKind.Hello, 3, address, new DialNumbers(9, 0)) with { IsIdentityQuery = true });
         HandshakeMessage answer = await asking.ReadHandshakeAsync();
         Assert.That((answer.Kind, answer.NodeId), Is.EqualTo((HandshakeKind.Accept, node.Id)));
-        Assert.That(answer.IsQuestion, Is.True, "the connection carries no frames");
+        Assert.That(answer.IsIdentityQuery, Is.True, "the connection carries no frames");
         await asking.ReadToEndAsync();
         Assert.That(((IInspectableTransport)node.Transport).IsConnected(address), Is.False);
         Assert.That(node.Counters.ConnectionsAccepted + node.Counters.ConnectionsDialled, Is.Zero);

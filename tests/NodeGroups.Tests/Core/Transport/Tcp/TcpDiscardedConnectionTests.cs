@@ -27,7 +27,7 @@ internal sealed class TcpDiscardedConnectionTests
         using RawPeer query = new(await listener.AcceptAsync(node.Cancel), node.Cancel);
         await query.ReadHandshakeAsync();
         await query.SendAsync(
-            RawPeer.Introduce(HandshakeKind.Accept, SuccessorId, address, default) with { IsQuestion = true });
+            RawPeer.Introduce(HandshakeKind.Accept, SuccessorId, address, default) with { IsIdentityQuery = true });
         await successor.ReadHandshakeAsync();
 
         await AssertClosedAsync(old);

@@ -77,7 +77,7 @@ internal sealed class PeerJudgementTests
         using TestStore node =
             new(usesKey ? ClusterSecurity.FromKey(ClusterSecurity.CreateKey()) : authority.Issue("a", Name));
 
-        Assert.That(node.Store.Current.Judge(null, null, node.Store.Now).Refusal?.Message, Does.Contain(advice));
+        Assert.That(node.Store.Current.Validate(null, null, node.Store.Now).Refusal?.Message, Does.Contain(advice));
     }
 
     [TestCase(true, "Check the clocks of both nodes.")]
@@ -89,7 +89,7 @@ internal sealed class PeerJudgementTests
             new(usesKey ? ClusterSecurity.FromKey(ClusterSecurity.CreateKey()) : authority.Issue("a", Name));
         Credentials credentials = node.Store.Current;
 
-        PeerProof proof = credentials.Judge(credentials.Own.TargetCertificate, null, node.Store.Now.AddDays(8));
+        PeerProof proof = credentials.Validate(credentials.Own.TargetCertificate, null, node.Store.Now.AddDays(8));
 
         Assert.That(proof.Refusal?.Message, Does.Contain("expired at").And.Contain(advice));
     }
@@ -102,7 +102,7 @@ internal sealed class PeerJudgementTests
         Credentials credentials = node.Store.Current;
         using X509Chain chain = new() { ChainPolicy = credentials.CreatePolicy(node.Store.Now.AddDays(2)) };
 
-        PeerProof proof = credentials.Judge(credentials.Own.TargetCertificate, chain, node.Store.Now);
+        PeerProof proof = credentials.Validate(credentials.Own.TargetCertificate, chain, node.Store.Now);
 
         Assert.That(proof.Refusal?.Message, Does.Contain("the peer's certificate is not valid at the current time"));
     }
@@ -119,7 +119,7 @@ internal sealed class PeerJudgementTests
         PeerProof proof = Judge(node, authority);
 
         Assert.That(proof.Refusal, Is.Null);
-        Assert.That(proof.SharesNameByChance, Is.False);
+        Assert.That(proof.SharesOnlyGenericName, Is.False);
     }
 
     [TestCase(200, "")]
@@ -133,6 +133,6 @@ internal sealed class PeerJudgementTests
         using X509Certificate2 peer = X509CertificateLoader.LoadCertificateFromFile(issuer.PathOf("b.pem"));
         using X509Chain chain = new() { ChainPolicy = node.Store.Current.CreatePolicy(node.Store.Now) };
         chain.ChainPolicy.ExtraStore.ImportFromPem(shown?.Pem);
-        return node.Store.Current.Judge(peer, chain, node.Store.Now);
+        return node.Store.Current.Validate(peer, chain, node.Store.Now);
     }
 }

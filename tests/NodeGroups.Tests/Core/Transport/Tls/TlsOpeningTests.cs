@@ -31,9 +31,9 @@ internal sealed class TlsOpeningTests
     [Test]
     public async Task Limit_should_hold_when_a_read_would_cross_it()
     {
-        using MemoryStream sent = new(new byte[2 * OpeningStream.Limit]);
-        await using OpeningStream opening = new(sent);
-        byte[] buffer = new byte[OpeningStream.Limit - 1];
+        using MemoryStream sent = new(new byte[2 * ProtocolSniffingStream.Limit]);
+        await using ProtocolSniffingStream opening = new(sent);
+        byte[] buffer = new byte[ProtocolSniffingStream.Limit - 1];
         await opening.ReadExactlyAsync(buffer, Cancel);
 
         int rest = await opening.ReadAsync(buffer, Cancel);
@@ -52,7 +52,7 @@ internal sealed class TlsOpeningTests
         using Socket listener = RawPeer.Listen(out NodeAddress address);
         using RawPeer peer = await RawPeer.ConnectAsync(address, Cancel);
         using Socket socket = await listener.AcceptAsync(Cancel);
-        byte[] sent = [.. "NGRP"u8, .. new byte[OpeningStream.Limit]];
+        byte[] sent = [.. "NGRP"u8, .. new byte[ProtocolSniffingStream.Limit]];
         byte[] received = new byte[sent.Length];
         Task sending = peer.SendAsync(sent);
 
@@ -133,7 +133,7 @@ internal sealed class TlsOpeningTests
 
         Assert.That(failure.Reason, Is.EqualTo(reason));
         Assert.That(failure.Message, Does.Contain(cause));
-        Assert.That(failure.IsPassing, Is.False);
+        Assert.That(failure.IsTransient, Is.False);
         Assert.That(failure.IsPlainPeer, Is.False);
     }
 

@@ -56,7 +56,7 @@ internal sealed class UnfitCertificateTests
         using TestAuthority root = new();
         using TestAuthority upper = new("Upper", root);
         using TestAuthority lower = new("Lower", upper);
-        ClusterSecurity security = lower.Issue("a", Name, padding: (OpeningStream.Limit * 3 / 4) - 600);
+        ClusterSecurity security = lower.Issue("a", Name, padding: (ProtocolSniffingStream.Limit * 3 / 4) - 600);
         Assert.That(() => new TestStore(security, isMember: false).Dispose(), Throws.Nothing);
 
         lower.Append("a", lower, upper);

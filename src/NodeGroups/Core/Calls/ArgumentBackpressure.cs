@@ -1,0 +1,29 @@
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Runtime;
+
+/// <summary>Applies back-pressure to an application's calls, so that their serialized arguments cannot fill a small
+/// heap while they wait for the node's loop. Thread-safe.</summary>
+/// <remarks>Threads can serialize arguments faster than the loop turns them into frames, and only frames have a memory
+/// budget. So after a number of bytes, the caller waits for the loop to catch up. That wait depends on no peer and no
+/// other pool thread.</remarks>
+/// <param name="limit">The bytes after which a caller waits.</param>
+/// <param name="catchUp">Returns when the loop has processed all that was posted.</param>
+internal sealed class ArgumentBackpressure(long limit, Action catchUp)
+{
+    /// <summary>The argument size up to which the limit of the loop's inbox is sufficient.</summary>
+    private const int SmallBytes = 1024;
+
+    private long _bytes;
+
+    public void OnPosted(in OutgoingCall call)
+    {
+        // The library limits its own calls, and may make them on the loop, which cannot wait for itself.
+        if (call.Payload.Length > SmallBytes && !ReservedNames.Contains(call.Method)
+            && Interlocked.Add(ref _bytes, call.Payload.Length) >= limit)
+        {
+            catchUp();
+            Volatile.Write(ref _bytes, 0);
+        }
+    }
+}

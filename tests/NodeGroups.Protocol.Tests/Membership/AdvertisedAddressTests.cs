@@ -1,0 +1,20 @@
+using NodeGroups.Protocol;
+using NodeGroups.Protocol.Tests.Support;
+
+namespace NodeGroups.Tests.Membership;
+
+/// <summary>An address under another name that proves to be the node's own.</summary>
+internal sealed class AdvertisedAddressTests
+{
+    private static readonly NodeAddress OtherName = new("localhost", 7400);
+
+    [Test]
+    public void Call_should_end_at_once_when_its_address_leads_back_to_the_caller()
+    {
+        LoneMachine node = new();
+        Peer there = new(NodeId.None, OtherName);
+        node.Execute(new StartCall(7, there, GroupName.All, "get", TimeSpan.FromSeconds(3), "", default));
+        node.Execute(new ReportPeerSignal(there, PeerSignal.Self));
+        Assert.That(node.Effects.Completed.Single().Result, Is.EqualTo(CallResult.Unreachable));
+    }
+}
