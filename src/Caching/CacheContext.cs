@@ -19,7 +19,8 @@ internal sealed class CacheContext
         Clock = clock ?? TimeProvider.System;
         _created = Clock.GetTimestamp();
         CreatedAt = Now;
-        Diagnostics = new LocalCacheDiagnostics(name, () => Started.IsCompletedSuccessfully ? node.Name : null, loggers, meters);
+        Diagnostics = new LocalCacheDiagnostics(
+            name, () => Started.IsCompletedSuccessfully ? node.Name : null, loggers, meters);
         _loops = new LoopGuard(Clock, Diagnostics.OnLoopFailed);
     }
 

@@ -16,8 +16,8 @@ internal enum GreetedNode
 
 /// <summary>Encodes and decodes greetings: messages in which a HybridCache or FusionCache lists the members that it has
 /// just met, so that they can detect a merge of clusters.</summary>
-/// <remarks>The IDs of <see cref="GreetedNode.AtStart"/> have all bits inverted, because a cache of version 0.1.1443 would
-/// clear itself if it found its ID.</remarks>
+/// <remarks>The IDs of <see cref="GreetedNode.AtStart"/> have all bits inverted, because a cache of version 0.1.1443
+/// would clear itself if it found its ID.</remarks>
 internal static class Greetings
 {
     public static Invalidation Create(IReadOnlyList<Member> members, GreetedNode meeting)

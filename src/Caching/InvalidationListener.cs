@@ -84,7 +84,9 @@ internal sealed class InvalidationListener : IDisposable
     }
 
     private async Task WatchLossAsync(
-        ISubscription<ReadOnlyMemory<byte>> subscription, MissedInvalidationDetector members, CancellationToken stopping)
+        ISubscription<ReadOnlyMemory<byte>> subscription,
+        MissedInvalidationDetector members,
+        CancellationToken stopping)
     {
         // MayHaveLostMore does not say who died or returned, so the membership views decide that case.
         await foreach (LossReport report in subscription.WatchLossAsync(stopping).ConfigureAwait(false))
@@ -113,7 +115,9 @@ internal sealed class InvalidationListener : IDisposable
     }
 
     private async Task ReadAsync(
-        ISubscription<ReadOnlyMemory<byte>> subscription, MissedInvalidationDetector members, CancellationToken stopping)
+        ISubscription<ReadOnlyMemory<byte>> subscription,
+        MissedInvalidationDetector members,
+        CancellationToken stopping)
     {
         NodeId self = _context.Node.Id;
         await foreach (Rumor<ReadOnlyMemory<byte>> rumor in

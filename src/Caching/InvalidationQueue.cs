@@ -80,7 +80,8 @@ internal sealed class InvalidationQueue(Func<Task> drain)
                 _mustClear = false;
             }
 
-            for (long rest = _bytes - BatchBytes; _bytes > rest && _invalidations.TryDequeue(out Invalidation invalidation);)
+            for (long rest = _bytes - BatchBytes;
+                _bytes > rest && _invalidations.TryDequeue(out Invalidation invalidation);)
             {
                 batch.Add(invalidation);
                 _bytes -= invalidation.Size;

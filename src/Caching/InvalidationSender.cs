@@ -42,7 +42,8 @@ internal sealed class InvalidationSender
     /// cache has already changed, so the others must still be notified.</summary>
     public async ValueTask SendAsync(Invalidation invalidation, CancellationToken cancellationToken)
     {
-        while (IsOpen && !cancellationToken.IsCancellationRequested && invalidation.Size <= InvalidationQueue.BytesLimit)
+        while (IsOpen && !cancellationToken.IsCancellationRequested
+            && invalidation.Size <= InvalidationQueue.BytesLimit)
         {
             if (TryAdd(invalidation))
             {
@@ -124,11 +125,13 @@ internal sealed class InvalidationSender
         try
         {
             await _context.Node.All.GossipAsync(_topic!, Invalidation.Write(batch)).ConfigureAwait(false);
-            _context.Diagnostics.OnPublished(batch.Count(static invalidation => invalidation.Kind != InvalidationKind.Greeting));
+            _context.Diagnostics.OnPublished(
+                batch.Count(static invalidation => invalidation.Kind != InvalidationKind.Greeting));
         }
         catch (Exception exception) when (exception is ObjectDisposedException || _context.HasEnded)
         {
-            _context.Diagnostics.OnStopped(batch.Count(static invalidation => invalidation.Kind != InvalidationKind.Greeting));
+            _context.Diagnostics.OnStopped(
+                batch.Count(static invalidation => invalidation.Kind != InvalidationKind.Greeting));
         }
         catch (Exception exception)
         {

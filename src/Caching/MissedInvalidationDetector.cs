@@ -11,7 +11,8 @@ namespace NodeGroups.Caching;
 /// <para>Separate clusters can also merge, as when an instance started during a partition. Gossip sees only a join. So
 /// each cache greets new members, and a late greeting from an unknown node reveals the merge.</para>
 /// </remarks>
-internal sealed class MissedInvalidationDetector(CacheContext context, string topic, InvalidationSender sender, InvalidationInbox inbox)
+internal sealed class MissedInvalidationDetector(
+    CacheContext context, string topic, InvalidationSender sender, InvalidationInbox inbox)
 {
     /// <summary>Most dead members never return, so only the last ones are remembered.</summary>
     private const int DeathLimit = 1024;
@@ -103,7 +104,8 @@ internal sealed class MissedInvalidationDetector(CacheContext context, string to
             mayBeShortPartition = _deaths.Values.Any(death => now - death < _retention);
         }
 
-        await Task.Delay(mayBeShortPartition ? s_reunionTimeout : TimeSpan.Zero, context.Clock, stopping).ConfigureAwait(false);
+        await Task.Delay(mayBeShortPartition ? s_reunionTimeout : TimeSpan.Zero, context.Clock, stopping)
+            .ConfigureAwait(false);
         lock (_lock)
         {
             if (now - _lastTimelyReturn < s_reunionTimeout)

@@ -19,7 +19,8 @@ internal sealed class CacheMemory
         _cache = cache;
         Options = FusionInternals.OptionsOf(cache);
         ref IMemoryCache memory = ref FusionInternals.MemoryOf(cache);
-        _memory = memory = memory is MemoryCache or KeyTrackingMemoryCache ? memory : new KeyTrackingMemoryCache(memory);
+        _memory =
+            memory = memory is MemoryCache or KeyTrackingMemoryCache ? memory : new KeyTrackingMemoryCache(memory);
         ref IFusionCacheMemoryLocker locker = ref FusionInternals.LockerOf(cache);
         locker = Fills = locker as FillDetector ?? new FillDetector(locker);
     }

@@ -19,7 +19,8 @@ internal static class InvalidationText
 
     /// <returns>The key or tag; null if the invalidation has neither.</returns>
     public static string? Read(Invalidation invalidation) =>
-        invalidation.Kind is not (InvalidationKind.Key or InvalidationKind.Tag) || invalidation.Content.Length % sizeof(char) != 0
+        invalidation.Kind is not (InvalidationKind.Key or InvalidationKind.Tag)
+        || invalidation.Content.Length % sizeof(char) != 0
             ? null
             : string.Create(invalidation.Content.Length / sizeof(char), invalidation.Content, static (text, content) =>
             {

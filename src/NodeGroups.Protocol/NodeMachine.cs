@@ -211,7 +211,8 @@ public sealed class NodeMachine
         using MachineEffects.Input input = Open(effects);
         Enter(now);
         RumorId? id = _left ? null : _gossip.TryPublish(group, kind, topic, payload, now, trace);
-        _nextNonCallDeadline = _left ? _nextNonCallDeadline : MonotonicTime.Min(_nextNonCallDeadline, _gossip.NextDeadline);
+        _nextNonCallDeadline =
+            _left ? _nextNonCallDeadline : MonotonicTime.Min(_nextNonCallDeadline, _gossip.NextDeadline);
         SettleBriefly(now);
         return id;
     }

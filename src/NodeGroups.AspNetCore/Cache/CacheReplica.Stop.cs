@@ -96,7 +96,8 @@ internal sealed partial class CacheReplica
     }
 
     private Task<bool> WaitForSuccessorAsync(Func<bool> isOver, TimeSpan limit) =>
-        WaitUntilAsync(() => isOver() || _isClosed, TimeSpan.Max(limit, CacheLimits.HandOverTimeout), CancellationToken.None);
+        WaitUntilAsync(
+            () => isOver() || _isClosed, TimeSpan.Max(limit, CacheLimits.HandOverTimeout), CancellationToken.None);
 
     private void Close()
     {

@@ -46,7 +46,8 @@ internal sealed partial class CacheReplica : ICacheHost
             // The handler is registered before the first pull, so that of two instances that start together, one finds
             // the other.
             LibraryHandlers.Add(node.Dispatcher.Handlers, method, AnswerAsync, node.MembersAndTools);
-            _ticks = new GuardedTimer(_clock, node.Loops, _ => Tick(), null, CacheLimits.TickInterval, CacheLimits.TickInterval);
+            _ticks = new GuardedTimer(
+                _clock, node.Loops, _ => Tick(), null, CacheLimits.TickInterval, CacheLimits.TickInterval);
             Tick();
         }
 

@@ -167,8 +167,10 @@ internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntr
         HashSet<string> others = [.. all.Where(path => path != _instances.Own)];
 
         // An instance with a file keeps what it acknowledges until it gets the lock, even if it is shutting down.
-        Func<NodeId, bool>? isSuccessor = others.Count > 0 ? instance => others.Contains(_instances.PathOf(instance)) : null;
-        if (await replica.TryCloseWithSuccessorAsync(isSuccessor, limit - clock.GetElapsedTime(since)).ConfigureAwait(false))
+        Func<NodeId, bool>? isSuccessor =
+            others.Count > 0 ? instance => others.Contains(_instances.PathOf(instance)) : null;
+        if (await replica.TryCloseWithSuccessorAsync(isSuccessor, limit - clock.GetElapsedTime(since))
+            .ConfigureAwait(false))
         {
             await _instances.DeleteOwnAsync().ConfigureAwait(false);
             return SaveOutcome.HandedOver;

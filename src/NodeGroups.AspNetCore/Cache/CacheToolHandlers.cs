@@ -48,7 +48,8 @@ internal static class CacheToolHandlers
                     return removed;
                 }
 
-                ticket = await replica.CatchUpAsync(CacheLimits.CatchUpTimeout, cancellationToken).ConfigureAwait(false);
+                ticket = await replica.CatchUpAsync(CacheLimits.CatchUpTimeout, cancellationToken)
+                    .ConfigureAwait(false);
             }
         }
         catch (Exception exception) when (exception is TimeoutException or InvalidOperationException)

@@ -35,7 +35,8 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
 
     /// <summary>Returns whether the application has configured authorization or anonymous access for an
     /// endpoint.</summary>
-    private static async ValueTask<bool> HasAuthorizationAsync(EndpointMetadataCollection metadata, IServiceProvider scope) =>
+    private static async ValueTask<bool> HasAuthorizationAsync(
+        EndpointMetadataCollection metadata, IServiceProvider scope) =>
         metadata.GetMetadata<IAuthorizeData>() is not null
         || metadata.GetMetadata<AuthorizationPolicy>() is not null
         || metadata.GetMetadata<IAllowAnonymous>() is not null
@@ -81,7 +82,8 @@ internal sealed partial class ViewerCheck(IServiceProvider services)
         RouteEndpoint? page = services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .FirstOrDefault(endpoint => endpoint.Metadata.Contains(this) && endpoint.Metadata.Contains(LinkTarget));
         using IServiceScope scope = services.CreateScope();
-        if (page is not null && !await HasAuthorizationAsync(page.Metadata, scope.ServiceProvider).ConfigureAwait(false))
+        if (page is not null
+            && !await HasAuthorizationAsync(page.Metadata, scope.ServiceProvider).ConfigureAwait(false))
         {
             NoAuthorization(_logger, page.RoutePattern.RawText);
         }

@@ -130,7 +130,8 @@ internal sealed partial class PermitCounter
         }
 
         _table.Merge(request.Known);
-        return await CallOwnerAsync(key, request.Permits, request.Limit, isForwarded: true, s_options, cancellationToken)
+        return await CallOwnerAsync(
+                key, request.Permits, request.Limit, isForwarded: true, s_options, cancellationToken)
             .ConfigureAwait(false);
     }
 

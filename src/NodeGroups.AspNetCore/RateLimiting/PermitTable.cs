@@ -150,12 +150,14 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
     /// <param name="PreviousEnd">When the window before ended, if that is known.</param>
     private readonly record struct Window(int Used, int Estimate, TimeSpan End, TimeSpan PreviousEnd)
     {
-        public int CountFor(DecisionSource decision) => decision == DecisionSource.AsOwner ? Used : Math.Max(Used, Estimate);
+        public int CountFor(DecisionSource decision) =>
+            decision == DecisionSource.AsOwner ? Used : Math.Max(Used, Estimate);
 
         public Window Charge(int permits, DecisionSource decision, int usedWhenSent) => decision switch
         {
             DecisionSource.AsOwner => this with { Used = Used + permits },
-            DecisionSource.OwnerUnreachable => this with { Used = Used + permits, Estimate = CountFor(decision) + permits },
+            DecisionSource.OwnerUnreachable =>
+                this with { Used = Used + permits, Estimate = CountFor(decision) + permits },
 
             // A count that arrived after the request was sent may already include it.
             _ => this with { Estimate = Math.Max(Estimate, Math.Min(Used, usedWhenSent)) + permits },

@@ -6,7 +6,8 @@ namespace NodeGroups.Protocol.Membership;
 /// batches. When a batch is full, further nodes wait until a later probe by this node is answered in time. A waiting
 /// node is not a member, and costs the others nothing.
 /// </remarks>
-internal sealed class Admission(MembershipState state, Prober prober, UpdateDisseminator updates, DiscoveryWait listening)
+internal sealed class Admission(
+    MembershipState state, Prober prober, UpdateDisseminator updates, DiscoveryWait listening)
 {
     /// <summary>The maximum number of nodes in a batch. The joins of a batch share their messages and views, so small
     /// batches would cost more in total.</summary>

@@ -65,8 +65,8 @@ internal sealed class ConnectedPeers
         RecentlyProbed.Remove(id);
     }
 
-    /// <summary>Draws distinct members from <see cref="RecentlyProbed"/> if it has enough peers, else from the connected peers if
-    /// there are enough, and otherwise from the neighbours.</summary>
+    /// <summary>Draws distinct members from <see cref="RecentlyProbed"/> if it has enough peers, else from the
+    /// connected peers if there are enough, and otherwise from the neighbours.</summary>
     /// <param name="count">The number of members.</param>
     /// <param name="table">All members.</param>
     /// <param name="self">This node, which is not drawn.</param>
@@ -87,8 +87,8 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : table.Draw(count, self, except, random);
     }
 
-    /// <summary>Draws distinct members from <see cref="RecentlyProbed"/> if it has enough peers, and otherwise from the connected
-    /// peers, however few. Neighbours are drawn only if that finds no member.</summary>
+    /// <summary>Draws distinct members from <see cref="RecentlyProbed"/> if it has enough peers, and otherwise from the
+    /// connected peers, however few. Neighbours are drawn only if that finds no member.</summary>
     public List<Member> DrawWithoutDial(
         int count, MemberTable table, NodeId self, NodeId except, DeterministicRandom random)
     {
@@ -109,8 +109,8 @@ internal sealed class ConnectedPeers
     /// each further message would otherwise start another dial.
     /// </remarks>
     /// <param name="count">The largest number of members.</param>
-    /// <param name="allowsDial">Whether to draw one arbitrary neighbour even if enough peers are connected. This keeps the
-    /// connected peers from forming isolated sets.</param>
+    /// <param name="allowsDial">Whether to draw one arbitrary neighbour even if enough peers are connected. This keeps
+    /// the connected peers from forming isolated sets.</param>
     /// <param name="table">All members.</param>
     /// <param name="self">This node, which is not drawn.</param>
     /// <param name="random">The generator.</param>
@@ -136,8 +136,8 @@ internal sealed class ConnectedPeers
         return drawn.Count > 0 ? drawn : table.Draw(count, self, self, random);
     }
 
-    /// <summary>Draws a peer from <see cref="RecentlyProbed"/> if it has enough peers, or else a connected peer. Returns
-    /// <see cref="NodeId.None"/> if no peer is connected.</summary>
+    /// <summary>Draws a peer from <see cref="RecentlyProbed"/> if it has enough peers, or else a connected peer.
+    /// Returns <see cref="NodeId.None"/> if no peer is connected.</summary>
     public NodeId Draw(DeterministicRandom random) => RecentlyProbed.AreEnough ? RecentlyProbed.Draw(random)
         : _ids.Count == 0 ? NodeId.None
         : _ids[random.NextInt32(_ids.Count)];

@@ -106,7 +106,8 @@ internal sealed class MemberTable(int limit)
             entry.Member = member;
             entry.Since = now;
         }
-        else if (!TryEvictAtAddress(member, isMet) || (_entries.Count >= limit && !(member.IsPresent && TryEvict(isMet))))
+        else if (!TryEvictAtAddress(member, isMet)
+            || (_entries.Count >= limit && !(member.IsPresent && TryEvict(isMet))))
         {
             return false;
         }

@@ -227,7 +227,9 @@ internal sealed class SeedNodes(MachineSettings settings)
             return ClusterEvidence.Refused;
         }
 
-        return _lookUp.IsComplete && !_lookUp.Listed.Any(MayHaveNode) ? ClusterEvidence.NoCluster : ClusterEvidence.InDoubt;
+        return _lookUp.IsComplete && !_lookUp.Listed.Any(MayHaveNode)
+            ? ClusterEvidence.NoCluster
+            : ClusterEvidence.InDoubt;
 
         // A rejection at a self-registered address proves nothing, because any other program may have the port by now.
         bool IsTrusted(NodeAddress seed) => settings.Listing == SeedListing.None || settings.Seeds.Contains(seed);

@@ -142,7 +142,8 @@ internal sealed class SlowMembers(MembershipState state)
         return history;
     }
 
-    private bool IsFirstSlowPeriod(NodeId member) => HistoryOf(member).SlowPeriods == (_candidates.Contains(member) ? 1 : 0);
+    private bool IsFirstSlowPeriod(NodeId member) =>
+        HistoryOf(member).SlowPeriods == (_candidates.Contains(member) ? 1 : 0);
 
     private void MarkSlow(NodeId member, int probation)
     {

@@ -4,7 +4,8 @@ namespace NodeGroups.Protocol.Membership;
 /// with lost members, and periodically to repair missed updates.</summary>
 /// <remarks>In a large cluster, a regular comparison starts with a hash, and ends there if the tables are
 /// equal.</remarks>
-internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPhase startup, ForeignClusterFilter foreign)
+internal sealed class TableSync(
+    MembershipState state, Joiner joiner, StartupPhase startup, ForeignClusterFilter foreign)
 {
     /// <summary>The sequence of a ping that finds out who listens at an address; probes count up from 1.</summary>
     private const uint Discovery = uint.MaxValue;
@@ -235,9 +236,10 @@ internal sealed class TableSync(MembershipState state, Joiner joiner, StartupPha
     /// </summary>
     private Peer? DrawPartner()
     {
-        Member? connected = state.Connected is { Count: < ConnectedPeers.EnoughConnections } or { RecentlyProbed.AreEnough: true }
-            ? state.Table.Find(state.Connected.Draw(state.Random))
-            : null;
+        Member? connected =
+            state.Connected is { Count: < ConnectedPeers.EnoughConnections } or { RecentlyProbed.AreEnough: true }
+                ? state.Table.Find(state.Connected.Draw(state.Random))
+                : null;
         return connected is { IsPresent: true }
             ? connected.ToPeer()
             : state.Table.Draw(1, state.Self.Id, state.Self.Id, state.Random).FirstOrDefault()?.ToPeer();

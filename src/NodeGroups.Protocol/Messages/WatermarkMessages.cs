@@ -1,8 +1,8 @@
 namespace NodeGroups.Protocol;
 
 /// <summary>
-/// Requests a member's low watermarks for a group, to which it replies with <see cref="Watermarks"/>. Nodes of 0.1.1067 or
-/// older skip this message.
+/// Requests a member's low watermarks for a group, to which it replies with <see cref="Watermarks"/>. Nodes of 0.1.1067
+/// or older skip this message.
 /// </summary>
 /// <param name="Group">The group.</param>
 internal sealed record WatermarksRequest(GroupName Group) : GossipEnvelope(Group);

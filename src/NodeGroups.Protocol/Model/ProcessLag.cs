@@ -39,5 +39,6 @@ internal readonly record struct ProcessLag(TimeSpan Delay, TimeSpan Duration, Ti
     /// Returns whether a peer's reply may only be waiting in this process, so that the peer's silence proves nothing. A
     /// lag that ended before the silence started does not explain it.
     /// </summary>
-    public bool Explains(TimeSpan silence) => silence < Allowance && silence < (silence - TimeSinceLast) * DurationMargin;
+    public bool Explains(TimeSpan silence) =>
+        silence < Allowance && silence < (silence - TimeSinceLast) * DurationMargin;
 }

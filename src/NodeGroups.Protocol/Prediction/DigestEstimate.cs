@@ -42,7 +42,8 @@ internal static class DigestEstimate
     /// <summary>Runs a node's schedule until it reaches the idle interval, and counts its digests.</summary>
     /// <param name="schedule">The schedule.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="arrivalShare">The share of peers' digests that arrive here. Each peer sends as many as this node.</param>
+    /// <param name="arrivalShare">The share of peers' digests that arrive here. Each peer sends as many as this
+    /// node.</param>
     /// <param name="lag">The delay between this node's digest and the arrival of a peer's digest.</param>
     /// <param name="settings">The timing of repair.</param>
     /// <param name="random">Decides which digests arrive.</param>

@@ -48,7 +48,8 @@ internal sealed class OriginLag
     /// <summary>Returns the earliest time at which to request a missing rumor of an origin.</summary>
     public MonotonicTime FindOverdue(NodeId origin, MonotonicTime missingSince, MonotonicTime now) =>
         _lags.TryGetValue(origin, out (MonotonicTime ForgottenAt, MonotonicTime LatestCopy) lag) && lag.ForgottenAt > now
-            ? MonotonicTime.Min(missingSince + (2 * (lag.ForgottenAt - now) / DecayFactor), lag.LatestCopy + s_longestLag)
+            ? MonotonicTime.Min(
+                missingSince + (2 * (lag.ForgottenAt - now) / DecayFactor), lag.LatestCopy + s_longestLag)
             : missingSince;
 
     private void Prune(MonotonicTime now)

@@ -245,7 +245,8 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     private void Query(Holder holder, MonotonicTime now)
     {
         TimeSpan pause = TimeSpan.Max(RoundTrip, holder.Pause);
-        TimeSpan doubled = TimeSpan.Min(holder.QueriedAt - holder.Query?.SentAt ?? TimeSpan.Zero, s_holderRetention / 2);
+        TimeSpan doubled =
+            TimeSpan.Min(holder.QueriedAt - holder.Query?.SentAt ?? TimeSpan.Zero, s_holderRetention / 2);
         if (now - holder.QueriedAt < TimeSpan.Max(pause, doubled))
         {
             return;

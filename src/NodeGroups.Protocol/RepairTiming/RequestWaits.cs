@@ -34,7 +34,8 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
         TimeSpan.Min(_arrival.AtLeast(default), 2 * _waitFactor * TimeSpan.Max(delays.ReplyTimeout, _reply.Longest));
 
     /// <summary>Gets the timeout for a reply.</summary>
-    public TimeSpan ReplyTimeout => TimeSpan.Max(delays.ReplyTimeout, TimeSpan.Min(Limit, _reply.AtLeast(delays.ReplyTimeout)));
+    public TimeSpan ReplyTimeout =>
+        TimeSpan.Max(delays.ReplyTimeout, TimeSpan.Min(Limit, _reply.AtLeast(delays.ReplyTimeout)));
 
     /// <summary>Records that a rumor arrived by itself.</summary>
     /// <param name="lag">The time since a peer mentioned it.</param>

@@ -33,7 +33,8 @@ internal sealed class GossipMembers
         if (former is not null && HaveSamePeers(former._view, view))
         {
             // Most views differ only in a status or in tags, and the rings of a large group are costly.
-            (_members, _states, _streams, _indexCache) = (former._members, former._states, former._streams, former._indexCache);
+            (_members, _states, _streams, _indexCache) =
+                (former._members, former._states, former._streams, former._indexCache);
             (SelfIndex, Rings, _neighbours) = (former.SelfIndex, former.Rings, former._neighbours);
             return;
         }
@@ -41,7 +42,8 @@ internal sealed class GossipMembers
         _members = ToPeers(view);
         _states = former is null ? new ulong[Count] : CarryOver(former._members, former._states);
         _streams = former?._streams is { } streams ? CarryOver(former._members, streams) : null;
-        _indexCache = new int[BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(8 * _members.Length, 1, IndexCacheSlots))];
+        _indexCache =
+            new int[BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(8 * _members.Length, 1, IndexCacheSlots))];
         SelfIndex = IndexOf(self);
         Rings = new RingTable(_members);
     }

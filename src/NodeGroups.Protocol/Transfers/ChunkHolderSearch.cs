@@ -12,7 +12,8 @@ namespace NodeGroups.Gossip;
 /// random members, one at a time, and requests a member's list of chunks if its route is uncongested. The origin is
 /// excluded, because the trees exist to spare its upload.
 /// </remarks>
-internal sealed class ChunkHolderSearch(ITransferGroup group, MachineSettings settings, LostChunks lost, Func<Peer> draw)
+internal sealed class ChunkHolderSearch(
+    ITransferGroup group, MachineSettings settings, LostChunks lost, Func<Peer> draw)
 {
     /// <summary>
     /// How many repair intervals the test of a candidate's route lasts. This covers a round trip between continents.

@@ -19,7 +19,8 @@ internal sealed class LostChunks(
     private readonly GossipDelays _delays = new(settings.Gossip, counters.Network.Latency);
 
     /// <summary>Gets the time after which the network's latency cannot explain a chunk's delay.</summary>
-    public TimeSpan LateTimeout => TimeSpan.Max(settings.Gossip.RepairInterval / 8, LatenessInLatencies * _delays.Bound);
+    public TimeSpan LateTimeout =>
+        TimeSpan.Max(settings.Gossip.RepairInterval / 8, LatenessInLatencies * _delays.Bound);
 
     /// <summary>Queries the peers whose chunks are late, and returns the time of the next check.</summary>
     public MonotonicTime Check(Transfer transfer, MonotonicTime now)

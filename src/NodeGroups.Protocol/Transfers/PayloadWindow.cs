@@ -62,7 +62,8 @@ internal sealed class PayloadWindow(RecentPeers recentSenders, IMembership membe
 
         // As for small rumors, one byte may be sent for every two that drain. Otherwise the publisher would be blocked
         // for minutes after a link's bandwidth has dropped.
-        return _drained >= 2 * bytes || (_ofSeveral.HasCapacity(bytes) && (_ofAny.HasCapacity(bytes) || IsWithinGrace()));
+        return _drained >= 2 * bytes
+            || (_ofSeveral.HasCapacity(bytes) && (_ofAny.HasCapacity(bytes) || IsWithinGrace()));
     }
 
     /// <summary>Records that a member has requested chunks of any payload of this node.</summary>

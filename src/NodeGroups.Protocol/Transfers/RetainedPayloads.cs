@@ -32,7 +32,8 @@ internal sealed class RetainedPayloads(
             _requestedOrigins.Record(origin, now);
         }
 
-        if (transfer is { IsComplete: true } && ChunkDelayDetector.IsLate(now - transfer.LastProgress, settings.Membership))
+        if (transfer is { IsComplete: true }
+            && ChunkDelayDetector.IsLate(now - transfer.LastProgress, settings.Membership))
         {
             counters.Network.LateChunks.Record(member, now);
         }

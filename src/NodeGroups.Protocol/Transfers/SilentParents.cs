@@ -155,7 +155,8 @@ internal sealed class SilentParents(
     {
         if (!pipe.IsQueried)
         {
-            MonotonicTime due = pipe.SilentSince + (LateTimeout * Math.Min(LongestBackOff, 1 << pipe.RepliesSinceChunk));
+            MonotonicTime due =
+                pipe.SilentSince + (LateTimeout * Math.Min(LongestBackOff, 1 << pipe.RepliesSinceChunk));
             if (now < due || transfer.Requests!.Count >= ProtocolLimits.ChunksPerPayload)
             {
                 return now < due ? due : MonotonicTime.Never;

@@ -47,7 +47,8 @@ internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters c
                 return true;
             }
 
-            Transfer? oldest = _complete.Find(transfer => (transfer.IsOwn || !isOwnShareFull) && CanEvict(transfer, now));
+            Transfer? oldest =
+                _complete.Find(transfer => (transfer.IsOwn || !isOwnShareFull) && CanEvict(transfer, now));
             if (oldest is null)
             {
                 return false;

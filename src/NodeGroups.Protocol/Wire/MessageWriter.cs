@@ -151,7 +151,8 @@ internal static class MessageWriter
 
     /// <summary>A message with low watermarks starts with the body of a digest, in which the flag has a different
     /// meaning.</summary>
-    private static GossipDigest AsDigest(Watermarks watermarks) => new(watermarks.Group, watermarks.IsComplete, watermarks.Entries);
+    private static GossipDigest AsDigest(Watermarks watermarks) =>
+        new(watermarks.Group, watermarks.IsComplete, watermarks.Entries);
 
     private static void WriteDigest(ref WireWriter writer, GossipDigest message)
     {

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.SignalR;
 namespace NodeGroups.SignalR;
 
 /// <summary>
-/// Reads the packets that <see cref="HubPacketWriter"/> has written on another SignalR server. It ignores trailing bytes, so
-/// that later versions can add fields.
+/// Reads the packets that <see cref="HubPacketWriter"/> has written on another SignalR server. It ignores trailing
+/// bytes, so that later versions can add fields.
 /// </summary>
 internal ref struct HubPacketReader(ReadOnlySpan<byte> bytes)
 {

@@ -26,7 +26,8 @@ internal abstract record HubPacket;
 /// <param name="Keys">The addresses. A connection gets one copy for each key that it matches.</param>
 /// <param name="Excluded">The IDs of connections that get no copy.</param>
 /// <param name="Payloads">The message in each protocol of the hub.</param>
-internal sealed record Delivery(long Stamp, RouteKey[] Keys, string[] Excluded, SerializedMessage[] Payloads) : HubPacket;
+internal sealed record Delivery(
+    long Stamp, RouteKey[] Keys, string[] Excluded, SerializedMessage[] Payloads) : HubPacket;
 
 /// <summary>
 /// Asks a SignalR server to briefly stop sending messages for a route key, because this server has no connection for

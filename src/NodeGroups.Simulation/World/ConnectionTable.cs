@@ -50,7 +50,8 @@ internal sealed class ConnectionTable(SimulatedProcess owner)
 
         _nextIdleCheck = now + (s_idleTimeout / 10);
         (SimulatedProcess Peer, TimeSpan Idle)[] open = [.. Peers.Select(peer => (peer, now - _open[peer].LastUse))];
-        IEnumerable<SimulatedProcess> idle = open.Where(static one => one.Idle > s_idleTimeout).Select(static one => one.Peer);
+        IEnumerable<SimulatedProcess> idle =
+            open.Where(static one => one.Idle > s_idleTimeout).Select(static one => one.Peer);
         return [.. idle.Union(SpareConnections.Choose(open))];
     }
 

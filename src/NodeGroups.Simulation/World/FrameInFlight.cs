@@ -10,4 +10,5 @@ namespace NodeGroups.Simulation;
 /// <param name="Target">The node at the address, or null if there never was one.</param>
 /// <param name="Message">The message as the receiver's codec reads it.</param>
 /// <param name="Hash">A hash of the frame's bytes, for the transcript.</param>
-internal sealed record FrameInFlight(SimulatedProcess Sender, Peer To, SimulatedNode? Target, ProtocolMessage Message, ulong Hash);
+internal sealed record FrameInFlight(
+    SimulatedProcess Sender, Peer To, SimulatedNode? Target, ProtocolMessage Message, ulong Hash);

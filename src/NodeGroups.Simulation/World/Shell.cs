@@ -147,7 +147,8 @@ internal static class Shell
         }
     }
 
-    private static void SignalAtOnce(this Simulation simulation, SimulatedProcess life, SimulatedProcess about, PeerSignal signal)
+    private static void SignalAtOnce(
+        this Simulation simulation, SimulatedProcess life, SimulatedProcess about, PeerSignal signal)
     {
         if (simulation.Options.EvidenceSignals)
         {

@@ -173,7 +173,8 @@ public sealed class Simulation : IDisposable
         }
     }
 
-    internal SimulatedProcess CreateLife(SimulatedNode node, int number, Func<MachineSettings, MachineSettings>? configure)
+    internal SimulatedProcess CreateLife(
+        SimulatedNode node, int number, Func<MachineSettings, MachineSettings>? configure)
     {
         MachineSettings own = new()
         {

@@ -122,7 +122,9 @@ internal sealed class HostProcess
         _stopRequested.TrySetResult();
         _suspension.Release();
         TimeSpan limit = s_releaseGrace
-            + (_shutdownTimeout >= TimeSpan.Zero && _shutdownTimeout < s_releaseLimit ? _shutdownTimeout : s_releaseLimit);
+            + (_shutdownTimeout >= TimeSpan.Zero && _shutdownTimeout < s_releaseLimit
+                ? _shutdownTimeout
+                : s_releaseLimit);
         await ((Task)_exited.Task).WaitAsync(limit, _world.Clock)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (HasDied)

@@ -312,7 +312,8 @@ internal sealed class MissedEvictionTests
         joining.PeerOf(large);
         joining.Pull(small);
         Assert.That(joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now), Is.True);
-        Assert.That(joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now + CacheLimits.LeaseDuration), Is.False);
+        Assert.That(
+            joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now + CacheLimits.LeaseDuration), Is.False);
 
         joining.Pull(large);
         Assert.That(joining.Roster.HasLargerSource(joining.PeerOf(small), joining.Now), Is.True);

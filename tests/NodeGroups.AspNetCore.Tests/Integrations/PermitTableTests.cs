@@ -105,7 +105,8 @@ internal sealed class PermitTableTests
         PermitRequest request = new(_table.Find(KeyOf(0)), Permits: 1, Limit: 10);
         _table.Merge(new PermitCount(KeyOf(0), laterCount, Seconds(50)));
 
-        PermitReply[] answers = [.. Enumerable.Range(0, 3).Select(_ => _table.Take(request, DecisionSource.OwnerTimedOut))];
+        PermitReply[] answers =
+            [.. Enumerable.Range(0, 3).Select(_ => _table.Take(request, DecisionSource.OwnerTimedOut))];
 
         Assert.That(answers[^1], Is.EqualTo(new PermitReply(IsGranted: true, new PermitCount(KeyOf(0), used, Seconds(50)))));
         Assert.That(_table.List().Single().Used, Is.EqualTo(Math.Max(2, laterCount)), "A hand-over must not overtake them.");

@@ -11,7 +11,8 @@ internal sealed class ProbeAlignmentTests
     [TestCase(null, 1003, 1003)]
     public void Probe_should_move_to_the_nearest_quarter_of_the_shared_clock(int? offset, int due, int expected)
     {
-        ProbeAlignment beat = new(TimeSpan.FromSeconds(1), offset is { } shift ? TimeSpan.FromMilliseconds(shift) : null);
+        ProbeAlignment beat =
+            new(TimeSpan.FromSeconds(1), offset is { } shift ? TimeSpan.FromMilliseconds(shift) : null);
 
         Assert.That(beat.Nearest(At(due)), Is.EqualTo(At(expected)));
     }

@@ -82,7 +82,8 @@ internal sealed class GossipProbe : IEffects, IMembership
 
     public List<TransferProgress> Transfers { get; } = [];
 
-    ProcessLag IMembership.Lag => IsLate ? new ProcessLag(Delay: TimeSpan.FromSeconds(1), Duration: TimeSpan.Zero) : default;
+    ProcessLag IMembership.Lag =>
+        IsLate ? new ProcessLag(Delay: TimeSpan.FromSeconds(1), Duration: TimeSpan.Zero) : default;
 
     public static NodeId IdOf(int index) => new(DeterministicRandom.Mix((ulong)index + 1), (ulong)index + 1);
 

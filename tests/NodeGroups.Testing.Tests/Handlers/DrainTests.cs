@@ -73,7 +73,8 @@ internal sealed class DrainTests
             await cluster.StartAsync("older", static builder => builder.Services.AddNodeGroups(static options =>
                 options.Handlers[BuiltInMethods.ConfirmDrain.Name] = static handlers => handlers.Set(
                     BuiltInMethods.ConfirmDrain, static (_, _, _) => throw new CallRefusedException(CallResult.UnknownMethod, "None."))));
-            await cluster.UntilAsync(() => ((INodeInternals)hosts[1].Node).Context.History.HasLeft(node.Id), Seconds(1));
+            await cluster.UntilAsync(
+                () => ((INodeInternals)hosts[1].Node).Context.History.HasLeft(node.Id), Seconds(1));
 
             Exception? refusal = node.JoinAsync("orders").AsTask().Exception?.InnerException;
             Assert.That(refusal, Is.TypeOf<ObjectDisposedException>().With.Message.Contains("has left the cluster"));

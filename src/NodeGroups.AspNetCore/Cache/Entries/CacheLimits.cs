@@ -39,8 +39,8 @@ internal static class CacheLimits
     /// <summary>The time without a response after which an instance serves without a peer.</summary>
     public static readonly TimeSpan SilenceTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Replaces <see cref="SilenceTimeout"/> at startup, when no user is waiting and abandoning a peer may mean an
-    /// empty cache.</summary>
+    /// <summary>Replaces <see cref="SilenceTimeout"/> at startup, when no user is waiting and abandoning a peer may
+    /// mean an empty cache.</summary>
     public static readonly TimeSpan StartupSilenceTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>How long an instance that meets only starting instances waits for a running instance.</summary>

@@ -22,7 +22,8 @@ internal sealed class LogSweep(EntryLog log)
             }
 
             log.FreeIfInvalid(entry, now, date);
-            if (entry.Value is null && (now - entry.ChangedAt >= CacheLimits.TombstoneRetention || trusted.CanPrune(entry)))
+            if (entry.Value is null
+                && (now - entry.ChangedAt >= CacheLimits.TombstoneRetention || trusted.CanPrune(entry)))
             {
                 _needless.Add(entry);
             }

@@ -6,5 +6,6 @@ namespace NodeGroups.Caching;
 /// <param name="IsAnyAbsent">Whether an instance has vanished that may return without them.</param>
 internal readonly record struct SettledChanges(EntryLogPrefix Changes, bool IsAnyAbsent)
 {
-    public bool CanPrune(CacheEntry tombstone) => Changes.Contains(tombstone) && !(IsAnyAbsent && tombstone.MayHideValue);
+    public bool CanPrune(CacheEntry tombstone) =>
+        Changes.Contains(tombstone) && !(IsAnyAbsent && tombstone.MayHideValue);
 }

@@ -20,7 +20,8 @@ internal sealed class CacheHandOver(
     /// <summary>Gets the entries that may be lost if the instance ends now.</summary>
     public int UnackedEntries => IsTaken ? 0 : copy.Log.Values;
 
-    public bool IsTaken => Successors.Any(peer => peer.Follower.Has(_end, since) && peer.Follower.Acked >= copy.Written);
+    public bool IsTaken =>
+        Successors.Any(peer => peer.Follower.Has(_end, since) && peer.Follower.Acked >= copy.Written);
 
     private IEnumerable<CachePeer> Successors => roster.Peers.Where(peer => isSuccessor?.Invoke(peer.Node.Id) ?? !peer.Follower.IsLeaving);
 
@@ -32,6 +33,7 @@ internal sealed class CacheHandOver(
         bool mayAppear = isSuccessor is not null && now - since < CacheLimits.HandOverTimeout;
 
         // A new instance copies from one peer at a time, so it can make progress without pulling from this instance.
-        return mayAppear || Successors.Any(peer => now - TimeSpan.Max(since, peer.LastContactAt) < CacheLimits.HandOverTimeout);
+        return mayAppear
+            || Successors.Any(peer => now - TimeSpan.Max(since, peer.LastContactAt) < CacheLimits.HandOverTimeout);
     }
 }

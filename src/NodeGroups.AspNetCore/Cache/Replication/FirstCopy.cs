@@ -73,4 +73,5 @@ internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<
 /// <param name="ChangedAt">The time of the last entry of the backward pass, as an uptime of the source.</param>
 /// <param name="Backward">The position of that entry.</param>
 /// <param name="SplitPosition">The position of the entry at which the last page ended, and to which the pull's offset belongs.</param>
-internal readonly record struct CopyCursor(long Start, long Forward, TimeSpan ChangedAt, long Backward, long SplitPosition);
+internal readonly record struct CopyCursor(
+    long Start, long Forward, TimeSpan ChangedAt, long Backward, long SplitPosition);

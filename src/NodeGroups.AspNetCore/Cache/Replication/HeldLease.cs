@@ -51,7 +51,8 @@ internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
         {
             PeerRelevance.Awaited => WaitCondition.CatchUp,
             PeerRelevance.Withholding => WaitCondition.LaterAnswer,
-            PeerRelevance.Trusted when silence >= CacheLimits.LeaseDuration && !IsRealSilence(silence) => WaitCondition.LaterAnswer,
+            PeerRelevance.Trusted when silence >= CacheLimits.LeaseDuration && !IsRealSilence(silence) =>
+                WaitCondition.LaterAnswer,
             _ => WaitCondition.Nothing,
         };
     }

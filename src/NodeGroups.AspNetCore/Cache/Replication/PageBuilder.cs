@@ -5,8 +5,8 @@ namespace NodeGroups.Caching;
 /// <param name="copy">This instance's copy.</param>
 /// <param name="size">The size of the follower's pages.</param>
 /// <param name="now">The uptime.</param>
-/// <param name="maySplitAny">Whether any value may be split across pages. Older versions expect that only of a page's first
-/// value.</param>
+/// <param name="maySplitAny">Whether any value may be split across pages. Older versions expect that only of a page's
+/// first value.</param>
 internal sealed class PageBuilder(CacheCopy copy, PageSizeController size, TimeSpan now, bool maySplitAny)
 {
     private readonly List<EntryPart> _parts = [];
@@ -22,7 +22,8 @@ internal sealed class PageBuilder(CacheCopy copy, PageSizeController size, TimeS
     {
         copy.Log.FreeIfInvalid(entry, now, copy.Date);
         bool isFirst = _parts.Count == 0;
-        EntryPart part = EntryPart.Of(entry, (isFirst || maySplitAny) && offset < entry.Value?.Length ? offset : 0, now);
+        EntryPart part =
+            EntryPart.Of(entry, (isFirst || maySplitAny) && offset < entry.Value?.Length ? offset : 0, now);
         _bytesLeft = (isFirst ? size.GetCapacity(entry.Key) : _bytesLeft) - part.Size;
         if (_bytesLeft >= 0)
         {

@@ -46,7 +46,8 @@ internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
         foreach (CachePeer peer in _peers)
         {
             WaitCondition need = peer.Held.FindNeed(now);
-            if (need == WaitCondition.CatchUp || (need == WaitCondition.LaterAnswer && !peer.Held.HasAnswerAfter(ticket)))
+            if (need == WaitCondition.CatchUp
+                || (need == WaitCondition.LaterAnswer && !peer.Held.HasAnswerAfter(ticket)))
             {
                 return false;
             }

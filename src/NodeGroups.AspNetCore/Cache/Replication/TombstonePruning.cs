@@ -29,7 +29,9 @@ internal sealed class TombstonePruning
     /// <summary>Returns the <see cref="Page.AbsenceAge"/>. A currently silent peer counts, because it may vanish before
     /// the requester meets it.</summary>
     public TimeSpan? FindAbsenceAge(IReadOnlyList<CachePeer> peers, TimeSpan now) =>
-        peers.Any(peer => !peer.HasEnded && now - peer.LastContactAt >= CacheLimits.LeaseDuration) ? TimeSpan.Zero : now - _absentAt;
+        peers.Any(peer => !peer.HasEnded && now - peer.LastContactAt >= CacheLimits.LeaseDuration)
+            ? TimeSpan.Zero
+            : now - _absentAt;
 
     public SettledChanges FindSettled(IReadOnlyList<CachePeer> peers, TimeSpan now)
     {

@@ -32,7 +32,8 @@ internal sealed class InstanceFiles(NodeContext node, DiskTimeouts disk, string 
         while (_clock.GetElapsedTime(since) < limit)
         {
             beforeAttempt?.Invoke();
-            if (await disk.UseAsync(_folderLockPath, files => files.TryLock(_folderLockPath)).ConfigureAwait(false) is { } held)
+            if (await disk.UseAsync(_folderLockPath, files => files.TryLock(_folderLockPath)).ConfigureAwait(false)
+                is { } held)
             {
                 return new FolderLock(disk, held);
             }

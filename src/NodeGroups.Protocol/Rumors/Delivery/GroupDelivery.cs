@@ -148,7 +148,8 @@ internal sealed class GroupDelivery(GroupScope group)
         {
             _gaps.Dequeue();
             bool mayBeKept = oldest.IsOpen && oldest.Round < OriginLag.TimeoutFactor;
-            Abandon(oldest.Log, mayBeKept ? Math.Min(oldest.Last, group.FindAbandonLimit(oldest.Log, now)) : oldest.Last);
+            Abandon(
+                oldest.Log, mayBeKept ? Math.Min(oldest.Last, group.FindAbandonLimit(oldest.Log, now)) : oldest.Last);
             if (oldest.IsOpen)
             {
                 _gaps.Enqueue(oldest with { Since = now, Round = oldest.Round + 1 });

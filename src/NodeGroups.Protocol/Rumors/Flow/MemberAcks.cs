@@ -372,7 +372,8 @@ internal sealed class MemberAcks(GroupScope group)
 
     private bool HasUnacked(int member) => Members.StreamOf(member) is { IsAwaited: true } peer && peer.Acked < Requested.Number;
 
-    private long FindUnackedBytes(in MemberFlowState peer) => peer.Window is null ? 0 : Requested.Bytes - peer.Position.Bytes;
+    private long FindUnackedBytes(in MemberFlowState peer) =>
+        peer.Window is null ? 0 : Requested.Bytes - peer.Position.Bytes;
 
     private bool IsUnackedBy(int member, ulong sequence, MonotonicTime now) =>
         Members.StreamOf(member) is var peer && peer.Acked < Math.Min(sequence, Requested.Number)

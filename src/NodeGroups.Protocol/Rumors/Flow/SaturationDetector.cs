@@ -34,13 +34,14 @@ internal sealed class SaturationDetector
     private uint _slice;
 
     /// <summary>Returns the next rumor's slice; null if it is to take the usual route.</summary>
-    public StreamSlice? FindSlice(MonotonicTime now) => now >= _until || _routeProbe!.IsSending ? null : _laneProbe!.Lanes switch
-    {
-        Lanes.Both => new StreamSlice(_slice, Lane: (int)(_slice % 2)),
-        Lanes.First => new StreamSlice(_slice, Lane: 0),
-        Lanes.Second => new StreamSlice(_slice, Lane: 1),
-        _ => null,
-    };
+    public StreamSlice? FindSlice(MonotonicTime now) =>
+        now >= _until || _routeProbe!.IsSending ? null : _laneProbe!.Lanes switch
+        {
+            Lanes.Both => new StreamSlice(_slice, Lane: (int)(_slice % 2)),
+            Lanes.First => new StreamSlice(_slice, Lane: 0),
+            Lanes.Second => new StreamSlice(_slice, Lane: 1),
+            _ => null,
+        };
 
     /// <summary>Records that the publisher waits for acknowledgements.</summary>
     public void OnWindowFull(MonotonicTime now)

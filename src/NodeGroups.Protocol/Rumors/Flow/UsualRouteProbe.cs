@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Checks periodically whether a stream that <see cref="SaturationDetector"/> has moved to two trees (lanes), and
-/// that never waits there, could return to its usual route.</summary>
+/// <summary>Checks periodically whether a stream that <see cref="SaturationDetector"/> has moved to two trees (lanes),
+/// and that never waits there, could return to its usual route.</summary>
 /// <remarks>
 /// The rate of the usual route is measured only while the stream takes that route. If two pauses of the members make
 /// the rate seem low, the stream would stay on its lanes forever. So it sends a short series of rumors on the usual

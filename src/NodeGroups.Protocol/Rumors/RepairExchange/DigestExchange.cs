@@ -232,7 +232,9 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
             _store.AddForgotten(entry.Origin, TopOf(entry));
         }
 
-        return TopOf(entry) > _store.ForgottenOrigins.WatermarkOf(entry.Origin) ? _store.GetOrigin(entry.Origin, now) : null;
+        return TopOf(entry) > _store.ForgottenOrigins.WatermarkOf(entry.Origin)
+            ? _store.GetOrigin(entry.Origin, now)
+            : null;
     }
 
     /// <summary>Abandons the missing rumors that peers have evicted.</summary>

@@ -172,7 +172,9 @@ internal sealed class GroupRepair
         {
             bool isBroadcast = hasRoute && route.Strategy == PlannedStrategy.Broadcast && _counters.MessageLoss == 0;
             bool isRelayed = route.IsRelayed || LargeKind.IsLarge(rumors.Run.Kind);
-            RouteReliability path = !isBroadcast ? RouteReliability.Uncertain : isRelayed ? RouteReliability.Relayed : RouteReliability.Direct;
+            RouteReliability path = !isBroadcast ? RouteReliability.Uncertain
+                : isRelayed ? RouteReliability.Relayed
+                : RouteReliability.Direct;
             _schedule.OnRumor(rumors.Run.Hops, _peers.View.Members.Count, now, isOld, path);
         }
         else

@@ -59,14 +59,16 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
             || (HasZoneDelayPassed(origin, sequence, holder, now) && group.TryRequest(index, now));
     }
 
-    bool IRequestGate.IsReplyExpectedSoon(NodeId holder, MonotonicTime now) => group.Node.Repairs.IsReplyExpectedSoon(holder, now);
+    bool IRequestGate.IsReplyExpectedSoon(NodeId holder, MonotonicTime now) =>
+        group.Node.Repairs.IsReplyExpectedSoon(holder, now);
 
     MonotonicTime IRequestGate.FindRetry(MonotonicTime missingSince, MonotonicTime now) =>
         group.Node.Repairs.FindRetry(missingSince, now);
 
     private bool HasZoneDelayPassed(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now) =>
         _peers.Members.Zones is not { } zones || !zones.IsFar(holder) || sequence <= _store.FindOrigin(origin)?.History
-        || now - missing.MissingSince(origin, sequence) >= ZoneRequestStagger.FindWait(zones.Home.SelfIndex, group.UsualBytes);
+        || now - missing.MissingSince(origin, sequence)
+            >= ZoneRequestStagger.FindWait(zones.Home.SelfIndex, group.UsualBytes);
 
     /// <summary>Abandons history that has not arrived in time, because the origin's later rumors wait behind
     /// it.</summary>

@@ -53,12 +53,14 @@ internal sealed class PartitionWarnings(GroupScope group)
         if (isSilent && !(now - _warnedAt < group.Settings.Retention))
         {
             _warnedAt = now;
-            group.Effects.WarnOfPartition("no other member has responded for at least the retention time (Gossip.Retention)");
+            group.Effects.WarnOfPartition(
+                "no other member has responded for at least the retention time (Gossip.Retention)");
         }
         else if (!isSilent && _warnedAt is not null)
         {
             _warnedAt = null;
-            group.Effects.WarnOfPartition("other members are responding again, but none did for at least the retention time");
+            group.Effects.WarnOfPartition(
+                "other members are responding again, but none did for at least the retention time");
         }
     }
 

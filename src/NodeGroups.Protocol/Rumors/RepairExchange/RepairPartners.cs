@@ -13,7 +13,8 @@ internal sealed class RepairPartners(GroupPeers peers, GossipNode node, Determin
 
     /// <summary>Gets whether this node is so new in a large group that probes have connected it with few
     /// neighbours.</summary>
-    private bool LacksNeighbours => GroupSize.TalksToNeighbours(peers.View.Members.Count) && !_connected.RecentlyProbed.AreEnough;
+    private bool LacksNeighbours =>
+        GroupSize.TalksToNeighbours(peers.View.Members.Count) && !_connected.RecentlyProbed.AreEnough;
 
     /// <summary>Chooses the partner of a round.</summary>
     /// <param name="latest">The latest rumor that this node received first-hand.</param>

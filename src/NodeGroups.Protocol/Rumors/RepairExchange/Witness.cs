@@ -145,7 +145,9 @@ internal sealed class Witness(GroupScope group, DigestExchange exchange, int rin
         }
 
         List<RunPart> rumors = [];
-        for (ulong s = own.Window.Top; s > own.ShownByWitnesses[ring] && rumors.Count < ProtocolLimits.SequencesPerPull; s--)
+        for (ulong s = own.Window.Top;
+            s > own.ShownByWitnesses[ring] && rumors.Count < ProtocolLimits.SequencesPerPull;
+            s--)
         {
             if (own.Find(s) is not { } rumor)
             {

@@ -112,7 +112,8 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
             return 0;
         }
 
-        _goneWatermark = _goneVotes == 0 || _goneWatermark <= Window.Watermark ? watermark : Math.Min(_goneWatermark, watermark);
+        _goneWatermark =
+            _goneVotes == 0 || _goneWatermark <= Window.Watermark ? watermark : Math.Min(_goneWatermark, watermark);
         if (++_goneVotes < VotesForLoss)
         {
             return 0;

@@ -16,7 +16,8 @@ internal struct StreamDetector
     /// <returns>Whether the last rumor belongs to a stream.</returns>
     public bool OnRumors(int count, MonotonicTime now)
     {
-        bool isStream = _count + count > 2 && (count > 2 || now - (count == 2 ? _last : _secondLast) <= s_streamInterval);
+        bool isStream =
+            _count + count > 2 && (count > 2 || now - (count == 2 ? _last : _secondLast) <= s_streamInterval);
         _count = Math.Min(2, _count + count);
         _secondLast = count > 1 ? now : _last;
         _last = now;

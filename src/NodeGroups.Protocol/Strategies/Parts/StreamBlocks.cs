@@ -48,8 +48,11 @@ internal sealed class StreamBlocks
         if (passed >= s_blockDuration)
         {
             // An overloaded origin publishes in bursts with long pauses, and needs its blocks most.
-            int before = passed < s_longestPauseDuration && 1 << (int)_sizeLog2 >= Burst ? 1 << ((int)_sizeLog2 - 1) : 0;
-            Resize(Math.Max(before, passed < (_count < Burst ? 2 * s_blockDuration : s_longestPauseDuration) ? _count : 0), context);
+            int before =
+                passed < s_longestPauseDuration && 1 << (int)_sizeLog2 >= Burst ? 1 << ((int)_sizeLog2 - 1) : 0;
+            Resize(
+                Math.Max(before, passed < (_count < Burst ? 2 * s_blockDuration : s_longestPauseDuration) ? _count : 0),
+                context);
             (_started, _count) = (context.Now, 0);
         }
 

@@ -108,7 +108,8 @@ internal sealed class EngineRepair(
         while (missing != 0)
         {
             RumorId id = rumors.TakeLowest(ref missing).Id;
-            hasNewMissing |= GetForUpdate(node).Missing.Add(id.Origin, id.Sequence, group.IdOf(digest.Source), clock.Time);
+            hasNewMissing |=
+                GetForUpdate(node).Missing.Add(id.Origin, id.Sequence, group.IdOf(digest.Source), clock.Time);
         }
 
         if (hasNewMissing && IsOn)

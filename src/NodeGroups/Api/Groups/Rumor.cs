@@ -32,7 +32,9 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     public long LostBefore
     {
         get => _rare?.LostBefore ?? 0;
-        init => _rare = value == LostBefore ? _rare : RareFields.OrNull((_rare ?? RareFields.None) with { LostBefore = value });
+        init => _rare = value == LostBefore
+            ? _rare
+            : RareFields.OrNull((_rare ?? RareFields.None) with { LostBefore = value });
     }
 
     /// <summary>Gets a value indicating whether the message is known to have been published before this application
@@ -43,7 +45,9 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     public bool IsHistory
     {
         get => _rare?.IsHistory ?? false;
-        init => _rare = value == IsHistory ? _rare : RareFields.OrNull((_rare ?? RareFields.None) with { IsHistory = value });
+        init => _rare = value == IsHistory
+            ? _rare
+            : RareFields.OrNull((_rare ?? RareFields.None) with { IsHistory = value });
     }
 
     /// <summary>Gets the trace context of the activity that published the message. Use it as the parent of the activity
@@ -53,7 +57,9 @@ public sealed record Rumor<T>(T Value, RumorId Id, int Hops)
     public ActivityContext TraceContext
     {
         get => _rare?.TraceContext ?? default;
-        init => _rare = value == TraceContext ? _rare : RareFields.OrNull((_rare ?? RareFields.None) with { TraceContext = value });
+        init => _rare = value == TraceContext
+            ? _rare
+            : RareFields.OrNull((_rare ?? RareFields.None) with { TraceContext = value });
     }
 
     private sealed record RareFields(long DroppedBefore, long LostBefore, bool IsHistory, ActivityContext TraceContext)

@@ -96,7 +96,8 @@ internal static class ChannelMethods
             value = reader.TryReadByte(out byte answer) && answer <= (byte)ChannelReplyStatus.Closed
                 && reader.TryReadVarint(out ulong token) && reader.TryReadVarint(out ulong expected)
                 && reader.TryReadVarint(out ulong progress)
-                    ? new ChannelReply((ChannelReplyStatus)answer, token, expected, progress, ReadNewMembers(ref reader))
+                    ? new ChannelReply(
+                        (ChannelReplyStatus)answer, token, expected, progress, ReadNewMembers(ref reader))
                     {
                         AllowsPipelining = reader.TryReadByte(out byte abilities) && (abilities & 1) != 0,
                     }

@@ -42,7 +42,10 @@ internal sealed class LinkSendWindow(TimeProvider time)
     public PipelinedBatch? NextPipelined =>
         AllowsPipelining && _latest is { IsBatch: true } && Count is > 0 and < ChannelLimits.BatchesInFlight
         && _bytes < _window.Bytes && _window.RoundTrip >= Count * s_fullBatchInterval
-            ? new(_latest.ReceiverToken, _latest.Sequence + 1, MustBeFull: _window.RoundTrip < Count * s_partialBatchInterval)
+            ? new(
+                _latest.ReceiverToken,
+                _latest.Sequence + 1,
+                MustBeFull: _window.RoundTrip < Count * s_partialBatchInterval)
             : null;
 
     public void Add(ChannelRequest request, int bytes, Task<ChannelReply?> reply)
@@ -79,7 +82,8 @@ internal sealed class LinkSendWindow(TimeProvider time)
 
     private async Task<ChannelReply?> LimitAsync(Task<ChannelReply?> reply)
     {
-        await ((Task)reply).WaitAsync(ChannelLimits.CallTimeout, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)reply).WaitAsync(ChannelLimits.CallTimeout, time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return reply.IsCompleted ? await reply.ConfigureAwait(false) : null;
     }
 

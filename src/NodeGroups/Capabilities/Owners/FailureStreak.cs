@@ -39,7 +39,8 @@ internal sealed class FailureStreak(TimeProvider time)
         {
             lock (_lock)
             {
-                return _count >= PersistentCount && time.GetElapsedTime(_first, _last) >= OwnerTimes.PersistentFailureDuration
+                return _count >= PersistentCount
+                    && time.GetElapsedTime(_first, _last) >= OwnerTimes.PersistentFailureDuration
                     && !HasRecovered;
             }
         }

@@ -9,7 +9,11 @@ namespace NodeGroups.Owners;
 /// one uninterrupted period of ownership.</summary>
 /// <remarks>Calls that claim or release the key must not overlap. Any thread may read <see cref="IsHeld"/>.</remarks>
 internal sealed class OwnedKey(
-    string key, Func<string, CancellationToken, Task> work, KeyTakeover takeOver, TimeProvider time, OwnerDiagnostics diagnostics)
+    string key,
+    Func<string, CancellationToken, Task> work,
+    KeyTakeover takeOver,
+    TimeProvider time,
+    OwnerDiagnostics diagnostics)
 {
     private KeyClaim? _claim;
     private Task _running = Task.CompletedTask;

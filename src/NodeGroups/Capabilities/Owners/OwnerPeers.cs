@@ -5,7 +5,8 @@ namespace NodeGroups.Owners;
 
 /// <summary>Sends and serves the requests by which the members of a group find out who still runs a key's job, and
 /// whether the owner's jobs are healthy. Thread-safe.</summary>
-internal sealed class OwnerPeers(NodeContext context, IGroup group, OwnerDiagnostics diagnostics, CancellationToken stop)
+internal sealed class OwnerPeers(
+    NodeContext context, IGroup group, OwnerDiagnostics diagnostics, CancellationToken stop)
 {
     /// <summary>Takes the hashes of keys, and returns those that the member holds.</summary>
     private static readonly RpcMethod<ulong[], ulong[]> s_held =

@@ -190,12 +190,13 @@ internal sealed class Spawn(
 
     /// <summary>Describes how far the child's startup got. The child's output is appended later, and explains a
     /// crash.</summary>
-    private static string DescribeEnd(ChildLink link) => (link.IsHost, ExitReasonFinder.FindCrash(link.RecentOutput)) switch
-    {
-        (true, _) => "The process exited before it was ready.",
-        (_, null) => $"The process exited before it was ready. {NoHost}",
-        _ => "The process crashed before it reached NodeHost.RunAsync.",
-    };
+    private static string DescribeEnd(ChildLink link) =>
+        (link.IsHost, ExitReasonFinder.FindCrash(link.RecentOutput)) switch
+        {
+            (true, _) => "The process exited before it was ready.",
+            (_, null) => $"The process exited before it was ready. {NoHost}",
+            _ => "The process crashed before it reached NodeHost.RunAsync.",
+        };
 
     private SpawnFailedException Describe(Exception exception, bool isNoHost, ChildLink? link, int? exitCode)
     {

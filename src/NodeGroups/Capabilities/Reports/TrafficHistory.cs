@@ -20,7 +20,8 @@ internal sealed class TrafficHistory(TimeProvider time, Func<NodeTotals> readTot
             if (_timer is null && !_isDisposed)
             {
                 Sample();
-                _timer = time.CreateTimer(static history => ((TrafficHistory)history!).Sample(), this, s_sampleInterval, s_sampleInterval);
+                _timer = time.CreateTimer(
+                    static history => ((TrafficHistory)history!).Sample(), this, s_sampleInterval, s_sampleInterval);
             }
 
             return [.. _samples.Zip(_samples.Skip(1), Compare)];

@@ -29,7 +29,8 @@ internal sealed class FeatureManagementAccessor : IDisposable
     private readonly bool _mayLackSection;
     private readonly Lazy<(string Name, object Filter)[]?> _filters;
 
-    private FeatureManagementAccessor(IServiceProvider scope, object parser, IConfiguration configuration, bool mayLackSection)
+    private FeatureManagementAccessor(
+        IServiceProvider scope, object parser, IConfiguration configuration, bool mayLackSection)
     {
         (_scope, _parser, _configuration, _mayLackSection) = (scope, parser, configuration, mayLackSection);
         _filters = new(CreateFilters);

@@ -66,13 +66,15 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
             .Where(use => FeatureManagementAccessor.Read(use, "Name") is not string name
                 || library.FindFilters(name)?.Any(library.IsLibraryType) != true)
             .Select(static use => FeatureManagementAccessor.Read(use, "Parameters"))
-            .Concat(Items(definition, "Variants").Select(static one => FeatureManagementAccessor.Read(one, "ConfigurationValue")))
+            .Concat(Items(definition, "Variants")
+                .Select(static one => FeatureManagementAccessor.Read(one, "ConfigurationValue")))
             .OfType<IConfiguration>()
             .SelectMany(static section => section.AsEnumerable())
             .ToList();
     }
 
-    private static List<string> FindMistakes(FeatureManagementAccessor library, string name, IConfigurationSection? plain)
+    private static List<string> FindMistakes(
+        FeatureManagementAccessor library, string name, IConfigurationSection? plain)
     {
         List<string> mistakes = [];
         if ((plain?.Value is { Length: > 0 } value ? value : plain?["EnabledFor"]) is { Length: > 0 } text
@@ -98,7 +100,8 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
 
             foreach (object range in Items(FeatureManagementAccessor.Read(definition, "Allocation"), "Percentile"))
             {
-                if (FeatureManagementAccessor.Read(range, "From") is double from && FeatureManagementAccessor.Read(range, "To") is double to
+                if (FeatureManagementAccessor.Read(range, "From") is double from
+                    && FeatureManagementAccessor.Read(range, "To") is double to
                     && (from < 0 || from > to || to > 100))
                 {
                     mistakes.Add("A percentile range must satisfy 0 <= from <= to <= 100.");
@@ -144,7 +147,8 @@ internal sealed class FlagCheck(IServiceCollection registrations, IServiceProvid
                 mistakes.Add("A group in the flag's audience has no name.");
             }
 
-            if (library.IsLibraryType(settings) && FeatureManagementAccessor.Read(settings, "Value") is < 0 or > 100 or < 0d or > 100d)
+            if (library.IsLibraryType(settings)
+                && FeatureManagementAccessor.Read(settings, "Value") is < 0 or > 100 or < 0d or > 100d)
             {
                 mistakes.Add("The flag's percentage is missing, or is not between 0 and 100.");
             }

@@ -126,7 +126,8 @@ internal sealed class SettingApplier(
             return chosen;
         }
 
-        SettingFilter filter = new(applied, (accepted, next) => validation.Validate(accepted, next) ?? Reload(accepted, next));
+        SettingFilter filter = new(
+            applied, (accepted, next) => validation.Validate(accepted, next) ?? Reload(accepted, next));
         filter.Run([.. SharedSetting.InOrder(chosen.Applied.Settings)]);
         foreach ((SharedSetting setting, SettingRejection veto) in filter.Rejected.Where(one => one.Value.IsVeto))
         {

@@ -116,6 +116,8 @@ internal sealed class SettingComparison(
             && !IsOfAnotherFlag(path));
 
         bool IsOfAnotherFlag(string path) =>
-            _flags.WholeFlags is { } whole && SettingPath.IsWithin(path, FlagCompletion.ListedFlagsPath) && !whole.ContainsKey(path);
+            _flags.WholeFlags is { } whole
+            && SettingPath.IsWithin(path, FlagCompletion.ListedFlagsPath)
+            && !whole.ContainsKey(path);
     }
 }

@@ -9,5 +9,6 @@ public static class SharedConfiguration
     /// settings from code, open this map in the group <see cref="INode.All"/>.</summary>
     /// <remarks>A key is a path such as <c>Limits:Max</c>. A JSON object or array defines several settings below its
     /// key, and those settings are accepted or rejected together.</remarks>
-    public static ValueMap<JsonElement> Map { get; } = ValueMap.Create(ISettingValidator.Map, AnyJson.Default.JsonElement);
+    public static ValueMap<JsonElement> Map { get; } =
+        ValueMap.Create(ISettingValidator.Map, AnyJson.Default.JsonElement);
 }

@@ -26,7 +26,8 @@ internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigura
     /// <summary>Gets whether this thread is within <see cref="RunWithCandidate"/>.</summary>
     public bool IsValidating => ThreadValidation is not null;
 
-    private Validation? ThreadValidation => _validation is { } validation && validation.Thread == Environment.CurrentManagedThreadId ? validation : null;
+    private Validation? ThreadValidation =>
+        _validation is { } validation && validation.Thread == Environment.CurrentManagedThreadId ? validation : null;
 
     private SettingLayer Layer => ThreadValidation?.Layer ?? _published;
 

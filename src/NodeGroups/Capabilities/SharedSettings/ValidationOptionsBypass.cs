@@ -62,7 +62,8 @@ internal sealed class ValidationOptionsBypass(SharedSettingsProvider provider, I
 
     /// <summary>Options that are not bound to the configuration are never recreated, because frameworks keep state in
     /// them.</summary>
-    private bool NeedsNew<T>() => provider.IsValidating && services.GetService<IOptionsChangeTokenSource<T>>() is not null;
+    private bool NeedsNew<T>() =>
+        provider.IsValidating && services.GetService<IOptionsChangeTokenSource<T>>() is not null;
 
     /// <summary>An <see cref="IOptions{T}"/> that never caches a value created while shared settings are
     /// validated.</summary>

@@ -5,7 +5,8 @@ namespace NodeGroups;
 /// <summary>A request that carries entries for a group's ledger of services and schedules.</summary>
 internal sealed record LedgerChange(GroupName Group, IReadOnlyList<LedgerEntry> Entries)
 {
-    /// <summary>Gets the services whose own code waits for the change; see <see cref="ServiceCodeRunner.Waiting"/>.</summary>
+    /// <summary>Gets the services whose own code waits for the change; see
+    /// <see cref="ServiceCodeRunner.Waiting"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Waiting { get; init; }
 }

@@ -7,7 +7,8 @@ namespace NodeGroups.Values;
 /// A node's tags are one entry among the shared values of <c>all</c>. So a joining node receives the members' tags with
 /// its first copy, and comparisons repair what gossip misses. The joining node sends its own tags to its seed node,
 /// which forwards the tags of many nodes in one message. A node gossips later changes itself, at most once a second,
-/// because each change creates a new view on every member. <see cref="MemberTagTable"/> applies received tags to the views.
+/// because each change creates a new view on every member. <see cref="MemberTagTable"/> applies received tags to the
+/// views.
 /// </remarks>
 internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasStore)
 {

@@ -25,7 +25,8 @@ internal sealed class HostResolver(Func<string, IPAddress[]> lookUp, TimeProvide
 
     /// <summary>Parses a host that is an IP address. An IPv4-mapped IPv6 address becomes IPv4.</summary>
     /// <returns>The address; null if the host is a name.</returns>
-    public static IPAddress? ParseAddress(string host) => IPAddress.TryParse(host, out IPAddress? ip) ? Plain(ip) : null;
+    public static IPAddress? ParseAddress(string host) =>
+        IPAddress.TryParse(host, out IPAddress? ip) ? Plain(ip) : null;
 
     /// <summary>Finds the addresses of a host. If the look-up fails or takes too long, returns the last good
     /// answer.</summary>

@@ -176,7 +176,8 @@ internal sealed class HandlerSlots(int limit, int queueLimit, long? budget = nul
         return _ordinaryRunning < slots && Active < slots;
     }
 
-    private ref int CountWaiting(HandlerQueue handlerQueue) => ref handlerQueue.IsNested ? ref _nestedWaiting : ref _ordinaryWaiting;
+    private ref int CountWaiting(HandlerQueue handlerQueue) =>
+        ref handlerQueue.IsNested ? ref _nestedWaiting : ref _ordinaryWaiting;
 
     private void Start(Invocation invocation)
     {

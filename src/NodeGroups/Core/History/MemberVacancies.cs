@@ -89,7 +89,8 @@ internal sealed class MemberVacancies(TimeProvider time, TimeSpan detectionTime)
     /// <param name="cause">Why it was declared dead.</param>
     public void OnFailed(Member member, long since, string cause)
     {
-        bool isFilled = _vacancies.Remove(member.Id, out Vacancy? vacancy) ? vacancy.IsFilled : TakeArrival(member, since);
+        bool isFilled =
+            _vacancies.Remove(member.Id, out Vacancy? vacancy) ? vacancy.IsFilled : TakeArrival(member, since);
         if (!IsReplaced(member) && !isFilled)
         {
             Add(new Vacancy(member, VacancyKind.Failed, time.GetTimestamp(), cause));
@@ -172,7 +173,8 @@ internal sealed class MemberVacancies(TimeProvider time, TimeSpan detectionTime)
         foreach (Vacancy vacancy in _vacancies.Values)
         {
             if (vacancy.Kind != VacancyKind.Silent
-                && time.GetElapsedTime(vacancy.At) > (vacancy.Kind == VacancyKind.Left ? s_leftRetention : s_failedRetention))
+                && time.GetElapsedTime(vacancy.At)
+                    > (vacancy.Kind == VacancyKind.Left ? s_leftRetention : s_failedRetention))
             {
                 _vacancies.Remove(vacancy.Member.Id);
             }

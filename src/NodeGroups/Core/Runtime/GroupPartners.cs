@@ -55,7 +55,8 @@ internal sealed class GroupPartners(NodeContext context, GroupState group)
             partners = [.. view.Members.Where(IsCandidate)];
         }
 
-        if (Array.FindAll(partners, member => !context.IsSlow(member.Id)) is { Length: > 0 } responsive && !hasLastFailed)
+        if (Array.FindAll(partners, member => !context.IsSlow(member.Id)) is { Length: > 0 } responsive
+            && !hasLastFailed)
         {
             partners = responsive;
         }

@@ -98,7 +98,8 @@ internal sealed class ReceivePump(
 
         _batchHasRumorRun = false;
         ReadOnlyMemory<byte> rest = batch.Frames;
-        while (!rest.IsEmpty && TryAddPending(new ReceivedFrame(batch.From, InboundBatch.TakeFirst(ref rest)), batch.IsPooled))
+        while (!rest.IsEmpty
+            && TryAddPending(new ReceivedFrame(batch.From, InboundBatch.TakeFirst(ref rest)), batch.IsPooled))
         {
             // A bad frame closes its connection, so the rest of the batch is dropped.
         }

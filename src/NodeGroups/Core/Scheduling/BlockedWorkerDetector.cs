@@ -54,7 +54,10 @@ internal sealed class BlockedWorkerDetector(TimeProvider time, Func<bool> isAnyW
         if (Volatile.Read(ref _ticking) == 0 && Interlocked.Exchange(ref _ticking, 1) == 0)
         {
             _timer ??= time.CreateTimer(
-                static watch => ((BlockedWorkerDetector)watch!).Tick(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+                static watch => ((BlockedWorkerDetector)watch!).Tick(),
+                this,
+                Timeout.InfiniteTimeSpan,
+                Timeout.InfiniteTimeSpan);
             _timer.Change(s_tick, s_tick);
         }
     }

@@ -52,7 +52,8 @@ internal sealed class Mailbox<T>(
     public void Post(in T item, ReadScheduling time = ReadScheduling.Now) => Post(item, int.MaxValue, time);
 
     /// <summary>Posts an item, and waits first if the mailbox is full.</summary>
-    public ValueTask PostAsync(in T item, CancellationToken cancellationToken, ReadScheduling time = ReadScheduling.Now) =>
+    public ValueTask PostAsync(
+        in T item, CancellationToken cancellationToken, ReadScheduling time = ReadScheduling.Now) =>
         TryPost(item, time) ? ValueTask.CompletedTask : PostSlowlyAsync(item, cancellationToken);
 
     /// <summary>Posts items for <see cref="ReadScheduling.AtFlush"/>, and waits if the mailbox is full.</summary>

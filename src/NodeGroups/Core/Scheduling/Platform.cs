@@ -22,8 +22,8 @@ internal abstract class Platform
     /// <summary>Gets the monitor that adds pool threads while handlers block; null if there is none.</summary>
     public abstract PoolWatch? PoolWatch { get; }
 
-    /// <summary>Gets whether work queues have a <see cref="BlockedWorkerDetector"/>. Without it, they do not batch their
-    /// commands.</summary>
+    /// <summary>Gets whether work queues have a <see cref="BlockedWorkerDetector"/>. Without it, they do not batch
+    /// their commands.</summary>
     public abstract bool WatchesWorkers { get; }
 
     /// <summary>Gets the monitor of the process's lag. All nodes share it, because they share the thread

@@ -13,7 +13,8 @@ internal sealed class PoolMinimum(Func<int> read, Action<int> write)
 
     public bool IsRaised => _raised != 0;
 
-    /// <summary>Raises the minimum to the application's value plus <paramref name="extraThreads"/>. Never lowers it.</summary>
+    /// <summary>Raises the minimum to the application's value plus <paramref name="extraThreads"/>. Never lowers
+    /// it.</summary>
     public void Raise(int extraThreads)
     {
         int now = read();

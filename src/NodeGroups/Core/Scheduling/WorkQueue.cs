@@ -7,12 +7,12 @@ namespace NodeGroups.Runtime;
 /// one worker, which saves thread switches. Thread-safe.</summary>
 /// <remarks>
 /// A worker runs items until none is left or its <see cref="Budget"/> is spent. If an item blocks or computes for long,
-/// <see cref="BlockedWorkerDetector"/> requests another worker after about two milliseconds. While items wait, each new worker then
-/// requests the next worker before it runs an item. If handlers hold all pool threads, <see cref="PoolWatch"/> adds
-/// more.
-/// <para>Items may defer their commands to the node's loop (see <see cref="CanDeferCommands"/>), so that the commands share one
-/// batch and one socket write. A worker flushes deferred commands when it starts and ends, and between items if they
-/// are old.</para>
+/// <see cref="BlockedWorkerDetector"/> requests another worker after about two milliseconds. While items wait, each new
+/// worker then requests the next worker before it runs an item. If handlers hold all pool threads,
+/// <see cref="PoolWatch"/> adds more.
+/// <para>Items may defer their commands to the node's loop (see <see cref="CanDeferCommands"/>), so that the commands
+/// share one batch and one socket write. A worker flushes deferred commands when it starts and ends, and between items
+/// if they are old.</para>
 /// </remarks>
 internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 {
@@ -45,9 +45,10 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     /// <param name="guard">Receives the exceptions of items. The other items still run.</param>
     /// <param name="run">Runs an item.</param>
     /// <param name="flush">Processes the deferred commands.</param>
-    /// <param name="countRemoteCalls">Returns how many calls other nodes are working on. If there are few, commands are also
-    /// flushed after half of the items, so that both sides stay busy. Null disables this.</param>
-    public WorkQueue(Platform platform, LoopGuard guard, Action<T> run, Action flush, Func<int>? countRemoteCalls = null)
+    /// <param name="countRemoteCalls">Returns how many calls other nodes are working on. If there are few, commands are
+    /// also flushed after half of the items, so that both sides stay busy. Null disables this.</param>
+    public WorkQueue(
+        Platform platform, LoopGuard guard, Action<T> run, Action flush, Func<int>? countRemoteCalls = null)
     {
         _clock = platform.Clock;
         _guard = guard;
@@ -67,7 +68,9 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     /// <summary>Returns when the loop should process a command that this thread posts.</summary>
     /// <param name="running">The number of running calls, which may soon post commands, too.</param>
     public ReadScheduling ChooseScheduling(int running) =>
-        CanDeferCommands ? ReadScheduling.AtFlush : running < BatchingThreshold ? ReadScheduling.Now : ReadScheduling.Soon;
+        CanDeferCommands
+            ? ReadScheduling.AtFlush
+            : running < BatchingThreshold ? ReadScheduling.Now : ReadScheduling.Soon;
 
     /// <summary>Flushes a just-deferred command if the worker has meanwhile been found blocked. Such a worker may never
     /// end, and the flush on its behalf may already have happened.</summary>
@@ -156,7 +159,9 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 
     /// <summary>Returns the item before which commands are flushed; 0 for none.</summary>
     private int FindHalf() =>
-        _countRemoteCalls is not null && _items.Count is var items and >= SplitThreshold && _countRemoteCalls() <= items / 4
+        _countRemoteCalls is not null
+        && _items.Count is var items and >= SplitThreshold
+        && _countRemoteCalls() <= items / 4
             ? items / 2
             : 0;
 

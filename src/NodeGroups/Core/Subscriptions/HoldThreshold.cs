@@ -23,7 +23,8 @@ internal sealed class HoldThreshold
     /// <summary>Adjusts the threshold after the reader has advanced during a hold.</summary>
     /// <param name="fill">How full the buffer is.</param>
     /// <param name="held">How long the hold has lasted.</param>
-    /// <param name="hasCapacity">Whether the buffer could take another burst, since released publishers send one.</param>
+    /// <param name="hasCapacity">Whether the buffer could take another burst, since released publishers send
+    /// one.</param>
     public void Follow(double fill, TimeSpan held, bool hasCapacity)
     {
         double level = _level > DefaultLevel ? _level - (Math.Max(0, _lastFill - fill) / 2)

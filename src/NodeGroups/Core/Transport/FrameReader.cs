@@ -93,7 +93,8 @@ internal sealed class FrameReader(Stream stream, int frameLimit, Func<long> now)
         }
 
         byte[] frames = _buffer!;
-        _nextBufferSize = Math.Clamp(Math.Max(2 * _filled, _nextBufferSize - (_nextBufferSize / 4)), SmallestBuffer, LargestUsualBuffer);
+        _nextBufferSize = Math.Clamp(
+            Math.Max(2 * _filled, _nextBufferSize - (_nextBufferSize / 4)), SmallestBuffer, LargestUsualBuffer);
         _filled -= end;
         _buffer = _filled == 0 ? null : Copy(frames.AsSpan(end, _filled), _nextBufferSize);
         if (frames.Length > 4 * end)

@@ -49,7 +49,8 @@ internal sealed class SharedSettingsService(
     private void Follow(NodeContext context, GroupValues all)
     {
         FallbackKeeper fallbacks = new(context, all, _environment?.ApplicationName ?? "");
-        SettingApplier intake = new(sections, provider, createValidation, all.Copy, fallbacks, context.Options.TimeProvider);
+        SettingApplier intake =
+            new(sections, provider, createValidation, all.Copy, fallbacks, context.Options.TimeProvider);
         _watchers = [all.Copy.Watch(SharedConfiguration.Map.Name), all.Copy.Watch(SettingFallback.Map)];
         intake.CatchUp();
 

@@ -94,7 +94,8 @@ internal sealed class OptionsReader(NodeOptions options)
         OptionsReader reader = new(options);
         if (section is not IConfigurationSection && section.GetSection(DefaultSection).Exists())
         {
-            reader._problems.Add($"AddNodeGroups received the whole configuration. Pass only the section {DefaultSection}: "
+            reader._problems.Add(
+                $"AddNodeGroups received the whole configuration. Pass only the section {DefaultSection}: "
                 + $"configuration.GetSection(\"{DefaultSection}\").");
         }
         else

@@ -266,7 +266,8 @@ internal sealed class ModelCluster
 
         foreach (ModelLink link in Links.Where(static link => link.Asker.IsReceiving))
         {
-            if (Now - link.Pull?.SentAt >= CacheLimits.LeaseDuration && !link.Asker.Lag.Explains(CacheLimits.LeaseDuration))
+            if (Now - link.Pull?.SentAt >= CacheLimits.LeaseDuration
+                && !link.Asker.Lag.Explains(CacheLimits.LeaseDuration))
             {
                 link.Fail(CallResult.TimedOut);
             }

@@ -78,7 +78,8 @@ internal sealed class ValueLineageTests
     [Test]
     public void Gossip_should_bring_no_value_whose_removal_may_be_forgotten()
     {
-        ValueCopy copy = new(GroupName.All, store: null, new ValueDiagnostics(NullLogger.Instance, TimeProvider.System));
+        ValueCopy copy =
+            new(GroupName.All, store: null, new ValueDiagnostics(NullLogger.Instance, TimeProvider.System));
         copy.Merge([Entry("handed", 1)]);
         copy.MergeGossip([Entry("early", 2), Entry("new", 9)]);
 

@@ -16,7 +16,8 @@ internal sealed class ShutdownBudgetTests
     [TestCase(ShutdownStep.Receiver, 1)]
     public void Part_should_have_its_usual_time_when_there_is_no_grace(object part, double? seconds) =>
         Assert.That(
-            new ShutdownBudget(null, hasChildren: true, new FakeTimeProvider()).TimeLeftFor((ShutdownStep)part)?.TotalSeconds,
+            new ShutdownBudget(null, hasChildren: true, new FakeTimeProvider())
+                .TimeLeftFor((ShutdownStep)part)?.TotalSeconds,
             Is.EqualTo(seconds));
 
     [TestCase(false, new[] { 3, 0, 4, 0.5, 0, 0.5, 1, 0.5 })]

@@ -34,7 +34,8 @@ internal static class ChildSignal
 
         byte[] mask = new byte[StructureBytes];
         const int BitIndex = Signal - 1;
-        if (SystemCalls.SetMask(SystemCalls.Unblock, null, mask) == 0 && (mask[BitIndex / 8] & (1 << (BitIndex % 8))) != 0)
+        if (SystemCalls.SetMask(SystemCalls.Unblock, null, mask) == 0
+            && (mask[BitIndex / 8] & (1 << (BitIndex % 8))) != 0)
         {
             // All threads block the signal. One thread that receives it is enough.
             new Thread(ReceiveHere) { IsBackground = true, Name = "NodeGroups child signal" }.Start();

@@ -366,7 +366,8 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagno
 
     private void WarnOfMissedRemovals(IEnumerable<ValueEntry> entries, ulong prunedStamp)
     {
-        if (entries.Count(entry => !entry.IsTombstone && !entry.Key.IsTags && entry.Stamp <= prunedStamp) is > 0 and int count)
+        if (entries.Count(entry => !entry.IsTombstone && !entry.Key.IsTags && entry.Stamp <= prunedStamp)
+            is > 0 and int count)
         {
             report.OnMissedRemovals(group, count);
         }

@@ -148,7 +148,8 @@ internal sealed class ValueTable
     }
 
     /// <summary>Returns whether a tombstone has this stamp. The search starts at the oldest tombstone.</summary>
-    public bool HasTombstone(ulong stamp) => _tombstones?.FirstOrDefault(tombstone => tombstone.Stamp >= stamp)?.Stamp == stamp;
+    public bool HasTombstone(ulong stamp) =>
+        _tombstones?.FirstOrDefault(tombstone => tombstone.Stamp >= stamp)?.Stamp == stamp;
 
     /// <summary>Raises <see cref="PrunedStamp"/>.</summary>
     public void RaisePrunedStamp(ulong stamp) => PrunedStamp = Math.Max(PrunedStamp, stamp);

@@ -161,7 +161,9 @@ internal sealed class StoredGroup(GroupName name)
     /// <param name="keepsUnwritten">Whether to stop at a tombstone that the files lack.</param>
     public void PruneTombstones(int limit, bool keepsUnwritten)
     {
-        while (_tombstones.Count > limit && _tombstones.Min is { } oldest && !(keepsUnwritten && _unwritten.Contains(oldest)))
+        while (_tombstones.Count > limit
+            && _tombstones.Min is { } oldest
+            && !(keepsUnwritten && _unwritten.Contains(oldest)))
         {
             Remove(oldest);
             RaisePrunedStamp(oldest.Stamp);

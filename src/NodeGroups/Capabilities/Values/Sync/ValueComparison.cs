@@ -42,8 +42,8 @@ internal sealed class ValueComparison(ValuePeers peers, ValueCopy copy, ValueInt
         {
             ValueLineage lineage = copy.Lineage;
             ulong[] sums = copy.IsEmpty ? [] : copy.Read(static table => table.Sums.ToArray());
-            CompareRequest request =
-                new(copy.Group, purpose, Math.Max(prunedStamp, copy.PrunedStamp), sums, after, lineage.Hash, prunedLineage);
+            CompareRequest request = new(
+                copy.Group, purpose, Math.Max(prunedStamp, copy.PrunedStamp), sums, after, lineage.Hash, prunedLineage);
             CompareReply? page = await peers.CallAsync(member, ValueMethods.Compare, request, PageOptionsFor(purpose))
                 .ConfigureAwait(false);
             if (page is not { Answer: ComparisonAnswer.Compared })

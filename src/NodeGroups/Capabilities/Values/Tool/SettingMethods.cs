@@ -7,8 +7,8 @@ namespace NodeGroups.Runtime;
 /// tool. Versions up to 0.1.1443 lack them.</summary>
 internal static class SettingMethods
 {
-    /// <summary>Gets the method for <see cref="ISettingValidator.Summarize"/>. Its argument says whether the refusals are
-    /// wanted.</summary>
+    /// <summary>Gets the method for <see cref="ISettingValidator.Summarize"/>. Its argument says whether the refusals
+    /// are wanted.</summary>
     public static RpcMethod<bool, SettingSummary> Summarize { get; } = RpcMethod.Create(
         "nodegroups.values.settings.summarize",
         static () => ValueToolJson.Default.Boolean,

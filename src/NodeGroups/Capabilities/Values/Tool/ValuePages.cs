@@ -37,13 +37,16 @@ internal static class ValuePages
             : [];
         GroupView view = context.Node.All.View;
         (ListedValue[] values, bool hasMore) = Take(
-            found.Select(entry => Describe(entry, view) with { Refusal = findRefusal?.Invoke(entry) }), SizeOf, capacity);
+            found.Select(entry => Describe(entry, view) with { Refusal = findRefusal?.Invoke(entry) }),
+            SizeOf,
+            capacity);
         return new ValuePage(context.Name, isComplete, [], values, hasMore ? values[^1].Key : null);
     }
 
     private static IEnumerable<ListedMap> ListMaps(ValueCopy copy, string? after) =>
         copy.Read(static table => table.Entries.ToArray())
-            .Where(entry => !entry.IsTombstone && !ReservedNames.Contains(entry.Key.Map) && IsAfter(entry.Key.Map, after))
+            .Where(entry =>
+                !entry.IsTombstone && !ReservedNames.Contains(entry.Key.Map) && IsAfter(entry.Key.Map, after))
             .GroupBy(static entry => entry.Key.Map)
             .OrderBy(static map => map.Key, StringComparer.Ordinal)
             .Select(static map => new ListedMap(map.Key, map.Count(), map.Sum(static entry => (long)entry.Size)));

@@ -57,7 +57,8 @@ internal static class ValueToolMethods
             context.MembersAndTools);
     }
 
-    private static bool HasSettings(GroupName group, string? map) => group == GroupName.All && map == ISettingValidator.Map;
+    private static bool HasSettings(GroupName group, string? map) =>
+        group == GroupName.All && map == ISettingValidator.Map;
 
     private static bool IsSetting(ValueEdit edit) => HasSettings(edit.Group, edit.Map) && edit.IsWithinLimits();
 

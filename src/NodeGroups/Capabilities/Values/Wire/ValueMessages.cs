@@ -52,8 +52,8 @@ internal sealed record MergeReply(bool IsKept, bool IsStored, bool HasChanged);
 /// <param name="Sums">The caller's <see cref="ValueTable.Sums"/>; none if it has no entry.</param>
 /// <param name="After">The last key of the page before; null for the first page.</param>
 /// <param name="LineageHash">The hash of the caller's lineage.</param>
-/// <param name="PrunedLineage">When a group is founded, the lineage of the member that reported <paramref name="PrunedStamp"/>,
-/// if any.</param>
+/// <param name="PrunedLineage">When a group is founded, the lineage of the member that reported
+/// <paramref name="PrunedStamp"/>, if any.</param>
 internal sealed record CompareRequest(
     GroupName Group,
     ComparisonPurpose Purpose,

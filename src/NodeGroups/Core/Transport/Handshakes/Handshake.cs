@@ -46,7 +46,10 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
         }
 
         Peer peer = Check(reply, HandshakeKind.Accept, remote, proof);
-        return new HandshakeResult(peer, numbers, IsProven: true, isIdentityQuery && reply.IsIdentityQuery) { Proof = proof };
+        return new HandshakeResult(peer, numbers, IsProven: true, isIdentityQuery && reply.IsIdentityQuery)
+        {
+            Proof = proof
+        };
     }
 
     /// <summary>Performs the handshake of the listening node.</summary>
@@ -75,7 +78,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
             HandshakeMessage hello = await ReadHelloAsync(stream, proof, cancellationToken).ConfigureAwait(false);
             Peer peer = Check(hello, HandshakeKind.Hello, remote, proof);
             bool isProven = !hello.IsIdentityQuery && await check(peer, cancellationToken).ConfigureAwait(false);
-            HandshakeMessage accept = CreateMessage(HandshakeKind.Accept) with { IsIdentityQuery = hello.IsIdentityQuery };
+            HandshakeMessage accept =
+                CreateMessage(HandshakeKind.Accept) with { IsIdentityQuery = hello.IsIdentityQuery };
             await stream.WriteAsync(accept.Encode(), cancellationToken).ConfigureAwait(false);
             return new HandshakeResult(peer, new DialNumbers(hello.Dial, hello.Seen), isProven, hello.IsIdentityQuery)
             {

@@ -14,8 +14,8 @@ internal sealed class DialFailures(TcpTransport transport)
     /// <param name="address">The address dialled.</param>
     /// <param name="e">The failure.</param>
     /// <param name="name">The name of the member there; null if none is known.</param>
-    /// <param name="isNoteworthy">Whether to log above Debug level. If only membership needed the dial, membership reports
-    /// the member itself.</param>
+    /// <param name="isNoteworthy">Whether to log above Debug level. If only membership needed the dial, membership
+    /// reports the member itself.</param>
     /// <returns>The signal, and the reason as a sentence.</returns>
     public (PeerSignal Signal, string Problem) Record(NodeAddress address, Exception e, string? name, bool isNoteworthy)
     {

@@ -48,7 +48,8 @@ internal sealed class DialSlots(int limit)
     {
         lock (_gate)
         {
-            foreach (DialKind next in (ReadOnlySpan<DialKind>)[DialKind.Application, DialKind.Background, DialKind.Retried])
+            foreach (DialKind next in
+                (ReadOnlySpan<DialKind>)[DialKind.Application, DialKind.Background, DialKind.Retried])
             {
                 if (_waiting[(int)next].Count > 0 && TryTake(next))
                 {

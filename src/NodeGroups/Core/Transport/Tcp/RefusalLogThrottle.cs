@@ -2,8 +2,8 @@ using System.Net;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Throttles the log entries about refused connections, with a <see cref="FailureLogThrottle"/> for each remote host
-/// and reason. Thread-safe.</summary>
+/// <summary>Throttles the log entries about refused connections, with a <see cref="FailureLogThrottle"/> for each
+/// remote host and reason. Thread-safe.</summary>
 internal sealed class RefusalLogThrottle(TimeProvider time)
 {
     private const int KeptLimit = 256;

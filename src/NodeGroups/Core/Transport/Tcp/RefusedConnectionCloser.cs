@@ -21,7 +21,10 @@ internal sealed class RefusedConnectionCloser
     {
         _time = time;
         _timer = time.CreateTimer(
-            static state => ((RefusedConnectionCloser)state!).CloseOld(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            static state => ((RefusedConnectionCloser)state!).CloseOld(),
+            this,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Sends the reason, and closes the connection soon after.</summary>

@@ -27,7 +27,8 @@ internal sealed class TcpConnector(TcpTransport transport)
         }
         catch (HandshakeException exception) when (exception.IsPlainPeer && transport.Upgrade.AllowsPlain)
         {
-            return await ConnectAsync(PlainStreams.Instance, addresses, port, seen, isIdentityQuery).ConfigureAwait(false);
+            return await ConnectAsync(PlainStreams.Instance, addresses, port, seen, isIdentityQuery)
+                .ConfigureAwait(false);
         }
     }
 

@@ -139,7 +139,8 @@ internal sealed class TcpDialer(TcpTransport transport)
         return (await ConnectAsync(isIdentityQuery: false).ConfigureAwait(false)).Owner;
 
         Task<(TcpPeer? Owner, Peer Node)> ConnectAsync(bool isIdentityQuery) =>
-            _connector.ConnectAsync(peer.ResolvedAddresses, peer.Address.Port, peer.State.Dialing.Seen, isIdentityQuery);
+            _connector.ConnectAsync(
+                peer.ResolvedAddresses, peer.Address.Port, peer.State.Dialing.Seen, isIdentityQuery);
     }
 
     /// <summary>Records a failed dial. It must not throw, or the peer would stay in the dialling state and keep its

@@ -53,7 +53,9 @@ internal sealed class Credentials : IDisposable
     /// <summary>Returns whether a connection is up to date: this node's credentials are unchanged, the peer's key is
     /// still accepted, and its certificate has not expired.</summary>
     public bool IsCurrent(PeerProof proof, DateTimeOffset now) => proof.KeyId == PeerProof.Plain
-        || (proof.ExpiresAt > now && proof.CredentialFingerprint == Fingerprint && (KeyIds.Count == 0 || KeyIds.Contains(proof.KeyId)));
+        || (proof.ExpiresAt > now
+            && proof.CredentialFingerprint == Fingerprint
+            && (KeyIds.Count == 0 || KeyIds.Contains(proof.KeyId)));
 
     /// <summary>Returns the rules for checking a peer's certificate at a time: only these authorities, no
     /// downloads.</summary>

@@ -91,7 +91,9 @@ internal static class OwnCertificateCheck
 
         // A bundle may have an expired certificate that nothing depends on.
         using TrustPath path = FindPath(credentials, credentials, now);
-        return path.Problems.HasFlag(X509ChainStatusFlags.NotTimeValid) ? DescribeValidityProblem(credentials, path, now) : null;
+        return path.Problems.HasFlag(X509ChainStatusFlags.NotTimeValid)
+            ? DescribeValidityProblem(credentials, path, now)
+            : null;
     }
 
     private static string DescribeValidityProblem(Credentials credentials, TrustPath path, DateTimeOffset now)

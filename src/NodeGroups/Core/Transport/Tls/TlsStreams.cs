@@ -83,7 +83,8 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             "the cluster requires a certificate. Set CertificateFile, CertificateKeyFile and AuthorityFile under "
             + "NodeGroups__Security.");
 
-    private async ValueTask<UpgradedStream> AcceptAsync(ProtocolSniffingStream opening, CancellationToken cancellationToken)
+    private async ValueTask<UpgradedStream> AcceptAsync(
+        ProtocolSniffingStream opening, CancellationToken cancellationToken)
     {
         Credentials credentials = store.Current;
         Verdict verdict = new(credentials, store.Now);
@@ -91,7 +92,8 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         try
         {
             await tls.AuthenticateAsServerAsync(
-                CreateServerOptions(credentials, verdict.Time, verdict.Validate), cancellationToken).ConfigureAwait(false);
+                CreateServerOptions(credentials, verdict.Time, verdict.Validate), cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is AuthenticationException or IOException)
         {
@@ -110,7 +112,8 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         return Admit(tls, verdict.Proof);
     }
 
-    private async ValueTask<UpgradedStream> DialAsync(ProtocolSniffingStream opening, CancellationToken cancellationToken)
+    private async ValueTask<UpgradedStream> DialAsync(
+        ProtocolSniffingStream opening, CancellationToken cancellationToken)
     {
         Credentials credentials = store.Current;
         Verdict verdict = new(credentials, store.Now);
@@ -118,7 +121,8 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
         try
         {
             await tls.AuthenticateAsClientAsync(
-                CreateClientOptions(credentials, verdict.Time, verdict.Validate), cancellationToken).ConfigureAwait(false);
+                CreateClientOptions(credentials, verdict.Time, verdict.Validate), cancellationToken)
+                .ConfigureAwait(false);
             opening.StopRecording();
             return Admit(tls, verdict.Proof);
         }

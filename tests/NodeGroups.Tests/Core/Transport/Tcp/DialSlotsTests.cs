@@ -63,7 +63,8 @@ internal sealed class DialSlotsTests
         DialSlots slots = new(1);
         Assert.That(slots.TryStart(Peer("gossip1"), DialKind.Background), Is.True);
         Assert.That(slots.TryStart(Peer("gossip2"), DialKind.Background), Is.False);
-        Assert.That(slots.TryStart(Peer("call1"), DialKind.Application), Is.True, "the application has slots of its own");
+        Assert.That(
+            slots.TryStart(Peer("call1"), DialKind.Application), Is.True, "the application has slots of its own");
         Assert.That(slots.TryStart(Peer("call2"), DialKind.Application), Is.False, "but not without bound");
         slots.Release(DialKind.Background);
         Assert.That(

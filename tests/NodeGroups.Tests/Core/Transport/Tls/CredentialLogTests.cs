@@ -105,7 +105,8 @@ internal sealed class CredentialLogTests
 
         foreach (string name in Enumerable.Range(0, 20).Select(static index => $"peer{index / 2}"))
         {
-            node.Store.WarnOfGenericName(new PeerProof { Identity = name, Names = [name], SharesOnlyGenericName = true });
+            node.Store.WarnOfGenericName(
+                new PeerProof { Identity = name, Names = [name], SharesOnlyGenericName = true });
         }
 
         Assert.That(node.Lines(ByChance).ToArray(), Has.Length.EqualTo(8).And.Unique);
