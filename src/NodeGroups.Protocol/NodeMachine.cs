@@ -22,7 +22,6 @@ public sealed class NodeMachine
     private readonly LostPeers _lost;
     private readonly PeerLinks _links;
 
-    /// <summary>The next deadline, excluding those of calls.</summary>
     private MonotonicTime _nextNonCallDeadline;
     private bool _started;
     private bool _left;

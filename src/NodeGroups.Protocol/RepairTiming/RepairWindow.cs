@@ -137,7 +137,6 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// here.</summary>
     public MonotonicTime? FindLastChunk(NodeId peer) => _holders.GetValueOrDefault(peer)?.ChunkAt;
 
-    /// <summary>Records the reply to a query.</summary>
     public void OnQueryReply(NodeId from, ulong number, MonotonicTime now)
     {
         if (_holders.GetValueOrDefault(from) is { Query: { } query } holder && number >= query.First)

@@ -33,7 +33,6 @@ internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
     public TimeSpan LearnedArrivalDelay =>
         TimeSpan.Min(_arrival.AtLeast(default), 2 * _waitFactor * TimeSpan.Max(delays.ReplyTimeout, _reply.Longest));
 
-    /// <summary>Gets the timeout for a reply.</summary>
     public TimeSpan ReplyTimeout =>
         TimeSpan.Max(delays.ReplyTimeout, TimeSpan.Min(Limit, _reply.AtLeast(delays.ReplyTimeout)));
 

@@ -30,7 +30,7 @@ internal sealed class JsonFormat<T> : ValueFormat<T>
 
     public JsonTypeInfo<T> Type => _type.Value;
 
-    /// <inheritdoc cref="AnyCaseJson.Find" path="/param[@name='isFound']"/>
+    /// <inheritdoc cref="AnyCaseJson.Find" path="/param[@name='isFromResolver']"/>
     public bool IsFromResolver { get; init; }
 
     public override byte[] Write(T value) => JsonPayload.Write(value, Type);

@@ -102,7 +102,7 @@ internal sealed class ModelInstance : ICacheHost
         IsPaused = kind == EventKind.Pause;
         if (kind == EventKind.Starve)
         {
-            // A process remembers a delay that has only just ended, as Promptness does.
+            // A process remembers a delay that has only just ended, as ProcessLagMonitor does.
             _starvation = _starvation is (var start, { } end) && Now - end < CacheLimits.TickInterval ? (start, null) : (Now, null);
         }
         else if (kind == EventKind.Stop)

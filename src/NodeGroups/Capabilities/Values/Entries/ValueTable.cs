@@ -151,7 +151,6 @@ internal sealed class ValueTable
     public bool HasTombstone(ulong stamp) =>
         _tombstones?.FirstOrDefault(tombstone => tombstone.Stamp >= stamp)?.Stamp == stamp;
 
-    /// <summary>Raises <see cref="PrunedStamp"/>.</summary>
     public void RaisePrunedStamp(ulong stamp) => PrunedStamp = Math.Max(PrunedStamp, stamp);
 
     private static bool CountsTowardLimits(ValueEntry entry) => !entry.IsTombstone && !entry.Key.IsTags;

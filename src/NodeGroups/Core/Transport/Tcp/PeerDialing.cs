@@ -96,6 +96,5 @@ internal sealed class PeerDialing
         Volatile.Write(ref _problem, problem);
     }
 
-    /// <summary>Returns whether to log a failure.</summary>
     public bool ShouldLogFailure(long now) => _logThrottle.ShouldLog(now, out _);
 }
