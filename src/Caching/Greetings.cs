@@ -20,7 +20,7 @@ internal enum GreetedNode
 /// would clear itself if it found its ID.</remarks>
 internal static class Greetings
 {
-    public static Invalidation Create(IReadOnlyList<Member> members, GreetedNode meeting)
+    public static Invalidation Create(IReadOnlyList<Member> members, GreetedNode greeted)
     {
         byte[] ids = new byte[members.Count * NodeId.SizeInBytes];
         for (int i = 0; i < members.Count; i++)
@@ -28,7 +28,7 @@ internal static class Greetings
             members[i].Id.Write(ids.AsSpan(i * NodeId.SizeInBytes));
         }
 
-        if (meeting == GreetedNode.AtStart)
+        if (greeted == GreetedNode.AtStart)
         {
             Invert(ids);
         }

@@ -58,15 +58,15 @@ internal sealed class InvalidationListener : IDisposable
         {
             // In such a group, a cache that blocks the reader would make all publishers wait.
             _inbox.UsesThreadPool = group.Options.SlowReceivers == SlowReceiverPolicy.HoldPublishers;
-            MissedInvalidationDetector members = new(_context, topic.Name, _sender, _inbox);
+            MissedInvalidationDetector detector = new(_context, topic.Name, _sender, _inbox);
             await ConnectAsync().ConfigureAwait(false);
             await Task.WhenAll(
-                KeepRunningAsync("watching the members", () => members.RunAsync(stopping)),
+                KeepRunningAsync("watching the members", () => detector.RunAsync(stopping)),
                 KeepRunningAsync(
-                    "watching for lost invalidations", () => WatchLossAsync(subscription, members, stopping)),
+                    "watching for lost invalidations", () => WatchLossAsync(subscription, detector, stopping)),
                 KeepRunningAsync(
                     "watching for late changes to the distributed cache", () => WatchLateChangesAsync(stopping)),
-                KeepRunningAsync("reading invalidations", () => ReadAsync(subscription, members, stopping)))
+                KeepRunningAsync("reading invalidations", () => ReadAsync(subscription, detector, stopping)))
                 .ConfigureAwait(false);
         }
     }
@@ -85,7 +85,7 @@ internal sealed class InvalidationListener : IDisposable
 
     private async Task WatchLossAsync(
         ISubscription<ReadOnlyMemory<byte>> subscription,
-        MissedInvalidationDetector members,
+        MissedInvalidationDetector detector,
         CancellationToken stopping)
     {
         // MayHaveLostMore does not say who died or returned, so the membership views decide that case.
@@ -97,7 +97,7 @@ internal sealed class InvalidationListener : IDisposable
             }
             else if (report.WasDeclaredDead)
             {
-                await members.OnDeclaredDeadAsync(stopping).ConfigureAwait(false);
+                await detector.OnDeclaredDeadAsync(stopping).ConfigureAwait(false);
             }
         }
     }
@@ -116,14 +116,14 @@ internal sealed class InvalidationListener : IDisposable
 
     private async Task ReadAsync(
         ISubscription<ReadOnlyMemory<byte>> subscription,
-        MissedInvalidationDetector members,
+        MissedInvalidationDetector detector,
         CancellationToken stopping)
     {
         NodeId self = _context.Node.Id;
         await foreach (Rumor<ReadOnlyMemory<byte>> rumor in
             subscription.WithCancellation(stopping).ConfigureAwait(false))
         {
-            members.OnMessage(rumor.Origin);
+            detector.OnMessage(rumor.Origin);
             ReadOnlyMemory<byte> rest = rumor.Value;
             do
             {
@@ -133,17 +133,17 @@ internal sealed class InvalidationListener : IDisposable
                     break;
                 }
 
-                Receive(invalidation with { IsFromThisNode = rumor.Origin == self }, rumor.Origin, members);
+                Receive(invalidation with { IsFromThisNode = rumor.Origin == self }, rumor.Origin, detector);
             }
             while (!rest.IsEmpty);
         }
     }
 
-    private void Receive(Invalidation invalidation, NodeId origin, MissedInvalidationDetector members)
+    private void Receive(Invalidation invalidation, NodeId origin, MissedInvalidationDetector detector)
     {
         if (invalidation.Kind == InvalidationKind.Greeting)
         {
-            if (!members.OnGreeting(origin, invalidation))
+            if (!detector.OnGreeting(origin, invalidation))
             {
                 _context.Diagnostics.OnDamaged();
             }
@@ -151,7 +151,7 @@ internal sealed class InvalidationListener : IDisposable
             return;
         }
 
-        if (_hasWaitedForStart && members.TrySkip(origin, invalidation))
+        if (_hasWaitedForStart && detector.TrySkip(origin, invalidation))
         {
             return;
         }

@@ -65,10 +65,10 @@ internal sealed class MissedInvalidationDetector(
     /// <returns>False if the greeting is damaged.</returns>
     public bool OnGreeting(NodeId origin, Invalidation greeting)
     {
-        GreetedNode? meeting = Greetings.Read(greeting.Content.Span, context.Node.Id);
-        if (meeting is null or GreetedNode.None)
+        GreetedNode? greeted = Greetings.Read(greeting.Content.Span, context.Node.Id);
+        if (greeted is null or GreetedNode.None)
         {
-            return meeting is not null;
+            return greeted is not null;
         }
 
         bool isUnknownOrigin;
@@ -85,7 +85,7 @@ internal sealed class MissedInvalidationDetector(
             inbox.Clear(ClearReasons.Start);
         }
 
-        if (isUnknownOrigin && meeting == GreetedNode.Later && !IsAllRetainedSince(TimeSpan.Zero))
+        if (isUnknownOrigin && greeted == GreetedNode.Later && !IsAllRetainedSince(TimeSpan.Zero))
         {
             inbox.Clear(ClearReasons.Merge);
         }
@@ -148,11 +148,11 @@ internal sealed class MissedInvalidationDetector(
     /// Until then, meeting a member late does not count as a merge.</summary>
     private bool IsAllRetainedSince(TimeSpan age) => context.Age - age < _retention / 2;
 
-    private void Meet(Member[] members, GreetedNode meeting, CancellationToken stopping)
+    private void Meet(Member[] members, GreetedNode greeted, CancellationToken stopping)
     {
         if (members.Length > 0)
         {
-            sender.Send(Greetings.Create(members, meeting) with { Times = (0, context.Now) });
+            sender.Send(Greetings.Create(members, greeted) with { Times = (0, context.Now) });
         }
 
         foreach (Member member in members)

@@ -7,7 +7,7 @@ namespace NodeGroups.Protocol.Membership;
 /// node is not a member, and costs the others nothing.
 /// </remarks>
 internal sealed class Admission(
-    MembershipState state, Prober prober, UpdateDisseminator updates, DiscoveryWait listening)
+    MembershipState state, Prober prober, UpdateDisseminator updates, DiscoveryWait discoveryWait)
 {
     /// <summary>The maximum number of nodes in a batch. The joins of a batch share their messages and views, so small
     /// batches would cost more in total.</summary>
@@ -35,7 +35,7 @@ internal sealed class Admission(
     public int Count => _waiting.Count;
 
     /// <summary>When <see cref="TakeBatch"/> can next admit a node.</summary>
-    public MonotonicTime NextDeadline => _waiting.Count == 0 || listening.IsActive ? MonotonicTime.Never
+    public MonotonicTime NextDeadline => _waiting.Count == 0 || discoveryWait.IsActive ? MonotonicTime.Never
         : FreeSlots > 0 || HasClusterKeptUp ? state.Now
         : _lastAdmission + MaxBatchInterval;
 
@@ -62,7 +62,7 @@ internal sealed class Admission(
     {
         // The table of a node that joins has only its own record.
         if (message is not Sync { IsRequest: true, IsLast: true, Updates.Count: 1 } request
-            || listening.IsRunning(from.Id))
+            || discoveryWait.IsRunning(from.Id))
         {
             return false;
         }
@@ -73,7 +73,7 @@ internal sealed class Admission(
             return state.Table.IsLarge && !state.MayCorrect(from.Id);
         }
 
-        if (!listening.IsActive && _waiting.Count == 0 && TryTakeSlot())
+        if (!discoveryWait.IsActive && _waiting.Count == 0 && TryTakeSlot())
         {
             return false;
         }
@@ -83,7 +83,7 @@ internal sealed class Admission(
             _waiting.TryAdd(from.Id, new JoinRequest(from, request));
         }
 
-        if (!listening.IsActive)
+        if (!discoveryWait.IsActive)
         {
             state.Send(from, new JoinQueued(IsReply: false));
         }

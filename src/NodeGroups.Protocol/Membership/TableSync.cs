@@ -18,7 +18,7 @@ internal sealed class TableSync(
     /// table.</summary>
     private static readonly TimeSpan s_pausePerMember = TimeSpan.FromMilliseconds(5);
 
-    private readonly SyncThrottle _server = new(state.Settings);
+    private readonly SyncThrottle _throttle = new(state.Settings);
     private MonotonicTime _next = MonotonicTime.Never;
     private TimeSpan _pause;
     private MonotonicTime _lastMessage = MonotonicTime.Zero;
@@ -26,7 +26,7 @@ internal sealed class TableSync(
 
     /// <summary>When <see cref="Advance"/> has work next.</summary>
     public MonotonicTime NextDeadline => MonotonicTime.Min(
-        MonotonicTime.Min(_next, _server.NextDeadline), MonotonicTime.Min(joiner.NextAttempt, joiner.StartAloneAt));
+        MonotonicTime.Min(_next, _throttle.NextDeadline), MonotonicTime.Min(joiner.NextAttempt, joiner.StartAloneAt));
 
     /// <summary>Returns whether a message is the ping of <see cref="Discover"/> or its answer, rather than part of a
     /// probe.</summary>
@@ -65,7 +65,7 @@ internal sealed class TableSync(
             OnJoined(joiner.StartAlone() ? ProtocolNoticeKind.StartedAlone : ProtocolNoticeKind.Began);
         }
 
-        while (_server.TakeNext(state.Now) is { } waiting)
+        while (_throttle.TakeNext(state.Now) is { } waiting)
         {
             Answer(waiting);
         }
@@ -112,7 +112,7 @@ internal sealed class TableSync(
             OnJoined(ProtocolNoticeKind.Joined);
         }
 
-        if (_server.TryServe(from, state.Now))
+        if (_throttle.TryServe(from, state.Now))
         {
             Answer(from);
         }
@@ -122,7 +122,7 @@ internal sealed class TableSync(
     /// tries again later.</summary>
     public void Receive(in Peer from, TableHash message)
     {
-        if (message.Hash != state.Table.Hash && _server.TryServeAtOnce(state.Now))
+        if (message.Hash != state.Table.Hash && _throttle.TryServeAtOnce(state.Now))
         {
             SendTable(from, isRequest: true);
         }

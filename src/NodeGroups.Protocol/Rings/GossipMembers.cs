@@ -17,7 +17,7 @@ internal sealed class GossipMembers
     private readonly int[] _indexCache;
     private uint[]? _stamps;
     private PeerSampler? _sampler;
-    private MemberFlowState[]? _streams;
+    private MemberFlowState[]? _flowStates;
     private NodeId[]? _neighbours;
     private ZoneMap? _zones;
     private bool _areZonesSorted;
@@ -33,15 +33,15 @@ internal sealed class GossipMembers
         if (former is not null && HaveSamePeers(former._view, view))
         {
             // Most views differ only in a status or in tags, and the rings of a large group are costly.
-            (_members, _states, _streams, _indexCache) =
-                (former._members, former._states, former._streams, former._indexCache);
+            (_members, _states, _flowStates, _indexCache) =
+                (former._members, former._states, former._flowStates, former._indexCache);
             (SelfIndex, Rings, _neighbours) = (former.SelfIndex, former.Rings, former._neighbours);
             return;
         }
 
         _members = ToPeers(view);
         _states = former is null ? new ulong[Count] : CarryOver(former._members, former._states);
-        _streams = former?._streams is { } streams ? CarryOver(former._members, streams) : null;
+        _flowStates = former?._flowStates is { } streams ? CarryOver(former._members, streams) : null;
         _indexCache =
             new int[BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(8 * _members.Length, 1, IndexCacheSlots))];
         SelfIndex = IndexOf(self);
@@ -85,7 +85,7 @@ internal sealed class GossipMembers
     public void ClearStates() => Array.Clear(_states);
 
     /// <summary>Gets a member's flow control state.</summary>
-    public ref MemberFlowState StreamOf(int index) => ref (_streams ??= new MemberFlowState[_members.Length])[index];
+    public ref MemberFlowState StreamOf(int index) => ref (_flowStates ??= new MemberFlowState[_members.Length])[index];
 
     /// <summary>Gets the index of the member that is a number of steps after this node on a ring. This node must be a
     /// member.</summary>
@@ -104,7 +104,7 @@ internal sealed class GossipMembers
     public bool DoAllKnowStreams()
     {
         while (_knowingStreams < Count
-            && (_knowingStreams == SelfIndex || _streams?[_knowingStreams].KnowsStreams == true))
+            && (_knowingStreams == SelfIndex || _flowStates?[_knowingStreams].KnowsStreams == true))
         {
             _knowingStreams++;
         }

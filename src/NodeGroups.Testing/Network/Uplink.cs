@@ -34,14 +34,14 @@ internal sealed class Uplink(TestNetwork network)
     public long BytesSent { get; set; }
 
     /// <summary>Adds a connection to the round-robin until it has no unsent bytes.</summary>
-    public void Add(UplinkQueue passage)
+    public void Add(UplinkQueue queue)
     {
-        if (_waiting.Contains(passage))
+        if (_waiting.Contains(queue))
         {
             return;
         }
 
-        _waiting.Enqueue(passage);
+        _waiting.Enqueue(queue);
         if (_waiting.Count == 1)
         {
             _burstEnd = network.Now;
@@ -72,10 +72,10 @@ internal sealed class Uplink(TestNetwork network)
         {
             // The connection stays in the queue meanwhile, since it may send more.
             _waiting.Peek().OnUploaded(_burst);
-            UplinkQueue passage = _waiting.Dequeue();
-            if (passage.UnsentBytes > 0)
+            UplinkQueue queue = _waiting.Dequeue();
+            if (queue.UnsentBytes > 0)
             {
-                _waiting.Enqueue(passage);
+                _waiting.Enqueue(queue);
             }
 
             if (_waiting.Count == 0)

@@ -311,11 +311,12 @@ public sealed class Node : INode, INodeInternals
             loop.Heap.HandlerQueue,
             options.LoggerFactory.CreateLogger(LogCategories.Calls),
             caller => (transport as IInspectableTransport)?.ProvenNameOf(caller));
-        RecentCallers arrivals = new(loop, settings.Id);
+        RecentCallers recentCallers = new(loop, settings.Id);
         PendingCalls calls = new(time.Platform, time.Loops, loop.Flush);
         MemberHistory history = new(time, 5 * settings.Membership.ProbeInterval);
         NoticeLog notices = new(logger, dials, time, () => all.View.Members.Count, history);
-        loop.Attach(new RuntimeEffects(loop, transport, groups, subscriptions, dispatcher, arrivals, calls, notices));
+        loop.Attach(
+            new RuntimeEffects(loop, transport, groups, subscriptions, dispatcher, recentCallers, calls, notices));
         return new NodeContext(loop, options, calls)
         {
             Node = this,
@@ -324,7 +325,7 @@ public sealed class Node : INode, INodeInternals
             Groups = groups,
             Subscriptions = subscriptions,
             Dispatcher = dispatcher,
-            Arrivals = arrivals,
+            Arrivals = recentCallers,
             History = history,
             Logger = logger,
         };

@@ -132,8 +132,8 @@ internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
                 break;
             case PlannedStrategy.Tree:
                 int announcements = RouteChoice.AnnouncementRings(rumor.PayloadBytes, context.Conditions);
-                TreeForwarding pass = new(route.Fanout, announcements, route.ToValue(), isLate);
-                _tree!.Forward(rumor, pass, context);
+                TreeForwarding forwarding = new(route.Fanout, announcements, route.ToValue(), isLate);
+                _tree!.Forward(rumor, forwarding, context);
                 break;
         }
     }

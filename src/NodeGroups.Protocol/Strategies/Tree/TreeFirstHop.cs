@@ -31,19 +31,19 @@ internal static class TreeFirstHop
     /// <summary>
     /// At the origin, starts the wait for acknowledgements. At a receiver of the origin's copy, acknowledges the copy.
     /// </summary>
-    public static void OnRumor(in RumorHeader rumor, in TreeForwarding pass, IGossipContext context)
+    public static void OnRumor(in RumorHeader rumor, in TreeForwarding forwarding, IGossipContext context)
     {
-        long children = pass.Children;
+        long children = forwarding.Children;
         if (!MayAcknowledge(rumor, context) || children is < 1 or > ChildrenLimit
             || children * children * MembersPerGrandchild > context.MemberCount
-            || TreePath.PositionOf(rumor.Id, pass.Route, rumor.Id.Origin, context) != 0)
+            || TreePath.PositionOf(rumor.Id, forwarding.Route, rumor.Id.Origin, context) != 0)
         {
             return;
         }
 
         if (rumor.From == context.Self)
         {
-            context.StateOf(rumor.Id) = ((ulong)pass.Route << RouteShift) | ((ulong)children << ChildrenLimit);
+            context.StateOf(rumor.Id) = ((ulong)forwarding.Route << RouteShift) | ((ulong)children << ChildrenLimit);
             context.SetTimer(rumor.Id, s_ackTimeout.In(context));
         }
         else

@@ -25,12 +25,12 @@ internal sealed class TreeForwarder(TreeOptions options)
     }
 
     /// <summary>Forwards a rumor along its tree. In a fast stream, it announces only a few of the rumors.</summary>
-    public void Forward(in RumorHeader rumor, in TreeForwarding pass, IGossipContext context)
+    public void Forward(in RumorHeader rumor, in TreeForwarding forwarding, IGossipContext context)
     {
-        bool isHeld = pass.Announcements > 0 && !pass.IsLate && StreamBlocks.IsIn(pass.Route)
-            && _held.TryHold(rumor with { Route = pass.Route }, context);
-        TreePath.Forward(rumor, isHeld ? pass with { Announcements = 0 } : pass, context);
-        TreeFirstHop.OnRumor(rumor, pass, context);
+        bool isHeld = forwarding.Announcements > 0 && !forwarding.IsLate && StreamBlocks.IsIn(forwarding.Route)
+            && _held.TryHold(rumor with { Route = forwarding.Route }, context);
+        TreePath.Forward(rumor, isHeld ? forwarding with { Announcements = 0 } : forwarding, context);
+        TreeFirstHop.OnRumor(rumor, forwarding, context);
     }
 
     /// <summary>Announces the latest rumor of each fast stream.</summary>

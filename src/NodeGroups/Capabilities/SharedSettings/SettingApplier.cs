@@ -182,7 +182,7 @@ internal sealed class SettingApplier(
 
     private void ReportRejected(IReadOnlyDictionary<SharedSetting, SettingRejection> rejected)
     {
-        foreach ((SharedSetting setting, SettingRejection objection) in rejected)
+        foreach ((SharedSetting setting, SettingRejection rejection) in rejected)
         {
             if (_outcome.Rejected.ContainsKey(setting))
             {
@@ -196,8 +196,8 @@ internal sealed class SettingApplier(
                     copy.Report.Logger,
                     setting.Entry.IsTombstone ? "removal" : "value",
                     PrintableText.From(setting.Key),
-                    PrintableText.From(objection.Reason),
-                    objection.Exception);
+                    PrintableText.From(rejection.Reason),
+                    rejection.Exception);
             }
         }
 

@@ -47,14 +47,14 @@ internal sealed class SettingFilter(SettingSet start, Func<SettingSet, SettingSe
     /// once.</summary>
     private void Bisect(SharedSetting[] changes)
     {
-        if (Try(changes) is not { } objection)
+        if (Try(changes) is not { } rejection)
         {
             return;
         }
 
         if (changes is [SharedSetting only])
         {
-            Rejected[only] = objection;
+            Rejected[only] = rejection;
             return;
         }
 
@@ -70,13 +70,13 @@ internal sealed class SettingFilter(SettingSet start, Func<SettingSet, SettingSe
     private SettingRejection? Try(SharedSetting[] changes)
     {
         SettingSet next = Accepted.With(changes);
-        SettingRejection? objection = validate(Accepted, next);
-        if (objection is null)
+        SettingRejection? rejection = validate(Accepted, next);
+        if (rejection is null)
         {
             Accepted = next;
             Array.ForEach(changes, change => Rejected.Remove(change));
         }
 
-        return objection;
+        return rejection;
     }
 }

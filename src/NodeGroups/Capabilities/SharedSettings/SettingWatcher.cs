@@ -6,7 +6,7 @@ namespace NodeGroups.Values;
 /// <summary>Watches the shared settings and applies their changes through <see cref="SettingApplier"/>. It runs these
 /// updates and the queries of tools one at a time. Thread-safe.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and late queries use it.")]
-internal sealed class SettingWatcher(SettingApplier intake, SharedSections sections) : ISettingValidator
+internal sealed class SettingWatcher(SettingApplier applier, SharedSections sections) : ISettingValidator
 {
     /// <summary>The most refusals that a summary names, so that it fits a reply.</summary>
     private const int RefusalLimit = 256;
@@ -28,22 +28,22 @@ internal sealed class SettingWatcher(SettingApplier intake, SharedSections secti
     public SettingSummary Summarize() => new(
         [.. sections.Names],
         [
-            .. intake.Outcome.Rejected.Take(RefusalLimit).Select(static one =>
+            .. applier.Outcome.Rejected.Take(RefusalLimit).Select(static one =>
                 new RefusedSetting(one.Key.Key, one.Key.Entry.Time, SettingTruncation.Truncate(one.Value.Reason))),
         ]);
 
     public Task<SettingEffect> PreviewAsync(string key, byte[]? value, CancellationToken cancellationToken) =>
-        CatchUpAsync(() => intake.Preview(key, value), cancellationToken);
+        CatchUpAsync(() => applier.Preview(key, value), cancellationToken);
 
     public Task<string?> ExplainAsync(string key, CancellationToken cancellationToken) =>
-        CatchUpAsync(() => intake.Outcome.Explain(key, sections), cancellationToken);
+        CatchUpAsync(() => applier.Outcome.Explain(key, sections), cancellationToken);
 
     private async Task FollowAsync(KeyWatcher watcher)
     {
-        while (intake.IsInterrupted
+        while (applier.IsInterrupted
             || await watcher.NextAsync(CancellationToken.None).ConfigureAwait(false) is not null)
         {
-            await CatchUpAsync(() => intake.Outcome, CancellationToken.None).ConfigureAwait(false);
+            await CatchUpAsync(() => applier.Outcome, CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -58,7 +58,7 @@ internal sealed class SettingWatcher(SettingApplier intake, SharedSections secti
                 throw new OperationCanceledException("The application is shutting down.");
             }
 
-            intake.CatchUp();
+            applier.CatchUp();
             return read();
         }
         finally

@@ -15,13 +15,14 @@ internal sealed class GroupValues : IDisposable
     private readonly bool _hasStore;
     private readonly ulong _era;
 
-    public GroupValues(NodeContext context, GroupState group, IValueStore? store, ValueDiagnostics report, ulong era)
+    public GroupValues(
+        NodeContext context, GroupState group, IValueStore? store, ValueDiagnostics diagnostics, ulong era)
     {
         _context = context;
         _hasStore = store is not null;
         _era = era;
-        Copy = new ValueCopy(group.Name, store, report);
-        Peers = new ValuePeers(context, group, report);
+        Copy = new ValueCopy(group.Name, store, diagnostics);
+        Peers = new ValuePeers(context, group, diagnostics);
         Intake = new ValueIntake(Copy, group.Name == GroupName.All ? new MemberTagTable(context, Copy) : null);
         _repair = new ValueRepair(Peers, Copy, Intake);
         Server = new ValueServer(Peers, Copy, Intake);

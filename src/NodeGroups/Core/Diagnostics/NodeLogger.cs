@@ -90,9 +90,9 @@ internal sealed class NodeLogger : ILogger
         {
             if (_inner.IsEnabled(logLevel))
             {
-                NodeLogEntry line =
+                NodeLogEntry entry =
                     new(_node, formatter(state, exception), state as IReadOnlyList<KeyValuePair<string, object?>>);
-                _inner.Log(logLevel, eventId, line, exception, static (written, _) => written.ToString());
+                _inner.Log(logLevel, eventId, entry, exception, static (written, _) => written.ToString());
             }
         }
     }

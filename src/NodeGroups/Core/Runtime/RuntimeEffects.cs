@@ -11,7 +11,7 @@ internal sealed class RuntimeEffects(
     GroupStates groups,
     SubscriptionTable subscriptions,
     HandlerDispatcher dispatcher,
-    RecentCallers arrivals,
+    RecentCallers recentCallers,
     PendingCalls calls,
     NoticeLog notices) : IEffects
 {
@@ -168,7 +168,7 @@ internal sealed class RuntimeEffects(
 
     public void Invoke(in Peer caller, CallRequest request)
     {
-        arrivals.Record(caller, request.Method);
+        recentCallers.Record(caller, request.Method);
         dispatcher.Invoke(caller, request);
     }
 

@@ -36,7 +36,7 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
     private readonly Action<T> _run;
     private readonly Action _flush;
     private readonly Func<int>? _countRemoteCalls;
-    private readonly BlockedWorkerDetector? _watch;
+    private readonly BlockedWorkerDetector? _blockedWorkerDetector;
     private readonly LoopGuard _guard;
     private int _requested;
 
@@ -57,13 +57,14 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
         _countRemoteCalls = countRemoteCalls;
         if (platform.WatchesWorkers)
         {
-            _watch = new BlockedWorkerDetector(NodeTime.Of(_clock, platform), () => !_items.IsEmpty, RequestWorker);
+            _blockedWorkerDetector =
+                new BlockedWorkerDetector(NodeTime.Of(_clock, platform), () => !_items.IsEmpty, RequestWorker);
         }
     }
 
     /// <summary>Whether the calling code may defer commands: it runs on a worker that has several items and has not
     /// been found blocked.</summary>
-    public bool CanDeferCommands => _watch is { IsOnUnblockedWorker: true };
+    public bool CanDeferCommands => _blockedWorkerDetector is { IsOnUnblockedWorker: true };
 
     /// <summary>Returns when the loop should process a command that this thread posts.</summary>
     /// <param name="running">The number of running calls, which may soon post commands, too.</param>
@@ -135,13 +136,13 @@ internal sealed class WorkQueue<T> : IThreadPoolWorkItem
                     FlushIfOld(ref flushed);
                 }
 
-                if (watched is null && _watch is not null && !_items.IsEmpty)
+                if (watched is null && _blockedWorkerDetector is not null && !_items.IsEmpty)
                 {
-                    watched = _watch;
+                    watched = _blockedWorkerDetector;
                     watched.OnWorkerStarted();
                 }
 
-                if (_watch is null or { IsBlocked: true })
+                if (_blockedWorkerDetector is null or { IsBlocked: true })
                 {
                     Start();
                 }

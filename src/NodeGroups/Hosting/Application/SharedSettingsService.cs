@@ -49,12 +49,12 @@ internal sealed class SharedSettingsService(
     private void Follow(NodeContext context, GroupValues all)
     {
         FallbackKeeper fallbacks = new(context, all, _environment?.ApplicationName ?? "");
-        SettingApplier intake =
+        SettingApplier applier =
             new(sections, provider, createValidation, all.Copy, fallbacks, context.Options.TimeProvider);
         _watchers = [all.Copy.Watch(SharedConfiguration.Map.Name), all.Copy.Watch(SettingFallback.Map)];
-        intake.CatchUp();
+        applier.CatchUp();
 
-        SettingWatcher follower = new(intake, sections);
+        SettingWatcher follower = new(applier, sections);
         SettingMethods.Register(context, all.Copy.Report, follower);
         _following = Background.Run(() => follower.FollowAsync(_watchers, context.Loops, _ended.Token));
     }

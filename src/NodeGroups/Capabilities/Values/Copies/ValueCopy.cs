@@ -16,7 +16,7 @@ internal readonly record struct MergeCounts(int Taken, int Refused)
 /// A data folder or an old gossip message can contain values that were removed long ago, and whose tombstones are
 /// pruned. So stored entries are held back until <see cref="AdmitStored"/> can check them against the members' state.
 /// </remarks>
-internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagnostics report)
+internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagnostics diagnostics)
 {
     private static readonly Task<bool> s_notStored = Task.FromResult(false);
 
@@ -38,7 +38,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagno
 
     public GroupName Group => group;
 
-    public ValueDiagnostics Report => report;
+    public ValueDiagnostics Report => diagnostics;
 
     /// <summary>Gets whether this node has received all entries from a member with a complete copy, or has founded the
     /// group.</summary>
@@ -127,7 +127,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagno
             ValueEntry entry = new(key, _table.NextStamp(key, now, isRemoval: value is null), writer, value);
             if (!_table.HasCapacityFor(entry, factor: 1))
             {
-                report.OnRefused(ValueRefusal.Full);
+                diagnostics.OnRefused(ValueRefusal.Full);
                 throw new ValuesFullException(FormattableString.Invariant(
                     $"The group '{group}' has {_table.ValueCount:N0} values with {_table.ValueBytes:N0} bytes, ")
                     + "and the limits are 16,384 values and 16 MiB. Remove some values first.");
@@ -165,7 +165,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagno
 
             if (refused > 0)
             {
-                report.OnOverfull(group, refused, isFirst: !_isOverfull);
+                diagnostics.OnOverfull(group, refused, isFirst: !_isOverfull);
                 _isOverfull = true;
             }
 
@@ -263,7 +263,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagno
             List<ValueEntry> kept = [.. loaded.Entries.Where(entry => entry.Stamp > outdated)];
             if (kept.Count < loaded.Entries.Count)
             {
-                ValueLog.FolderOutdated(report.Logger, group, loaded.Entries.Count - kept.Count);
+                ValueLog.FolderOutdated(diagnostics.Logger, group, loaded.Entries.Count - kept.Count);
                 store.Discard(group, outdated);
             }
 
@@ -369,7 +369,7 @@ internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagno
         if (entries.Count(entry => !entry.IsTombstone && !entry.Key.IsTags && entry.Stamp <= prunedStamp)
             is > 0 and int count)
         {
-            report.OnMissedRemovals(group, count);
+            diagnostics.OnMissedRemovals(group, count);
         }
     }
 

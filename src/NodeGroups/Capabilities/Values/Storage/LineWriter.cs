@@ -51,8 +51,8 @@ internal static class LineWriter
             case HeaderLine header:
                 WriteRaw(output, header.Json);
                 break;
-            case UnknownLine later:
-                WriteRaw(output, later.Json);
+            case UnknownLine unknown:
+                WriteRaw(output, unknown.Json);
                 break;
             default:
                 throw new UnreachableException();
@@ -78,10 +78,10 @@ internal static class LineWriter
             WriteText(output, value);
         }
 
-        if (entry.UnknownFields is [_, _, ..] later)
+        if (entry.UnknownFields is [_, _, ..] unknown)
         {
             output.WriteByte((byte)',');
-            output.Write(later.AsSpan(1..^1));
+            output.Write(unknown.AsSpan(1..^1));
         }
 
         output.WriteByte((byte)'}');

@@ -5,7 +5,7 @@ namespace NodeGroups.Values;
 
 /// <summary>Selects and calls the other members of a group to exchange shared values. It skips members whose version
 /// does not support them. Thread-safe.</summary>
-internal sealed class ValuePeers(NodeContext context, GroupState group, ValueDiagnostics report)
+internal sealed class ValuePeers(NodeContext context, GroupState group, ValueDiagnostics diagnostics)
 {
     private const int BatchLimit = 64 * 1024;
 
@@ -79,7 +79,7 @@ internal sealed class ValuePeers(NodeContext context, GroupState group, ValueDia
         catch (Exception exception)
             when (exception is CallFailedException or ObjectDisposedException or ArgumentException)
         {
-            ValueLog.ExchangeFailed(report.Logger, group.Name, member, exception.Message);
+            ValueLog.ExchangeFailed(diagnostics.Logger, group.Name, member, exception.Message);
         }
 
         return null;

@@ -26,7 +26,7 @@ internal static class SettingMethods
         static () => ValueToolJson.Default.SettingEffect);
 
     /// <summary>Registers the handlers. A node that shares no sections does not serve these methods.</summary>
-    public static void Register(NodeContext context, ValueDiagnostics report, ISettingValidator validator)
+    public static void Register(NodeContext context, ValueDiagnostics diagnostics, ISettingValidator validator)
     {
         HandlerTable handlers = context.Dispatcher.Handlers;
         LibraryHandlers.Add(
@@ -50,6 +50,6 @@ internal static class SettingMethods
             async (key, _, cancellationToken) =>
                 new SettingEffect(await validator.ExplainAsync(key, cancellationToken).ConfigureAwait(false), [], []),
             context.MembersAndTools);
-        report.Settings = validator;
+        diagnostics.Settings = validator;
     }
 }

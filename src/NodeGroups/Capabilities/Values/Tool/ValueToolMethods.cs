@@ -94,10 +94,10 @@ internal static class ValueToolMethods
             throw new CallRefusedException(CallResult.BadArgument, "The value is not valid JSON.");
         }
 
-        SettingPreview? inquiry = IsSetting(edit) ? new SettingPreview(context, values, edit) : null;
-        if (inquiry is not null)
+        SettingPreview? preview = IsSetting(edit) ? new SettingPreview(context, values, edit) : null;
+        if (preview is not null)
         {
-            await inquiry.PreviewAsync(cancellationToken).ConfigureAwait(false);
+            await preview.PreviewAsync(cancellationToken).ConfigureAwait(false);
         }
 
         bool isComplete = values.Copy.IsComplete;
@@ -108,9 +108,9 @@ internal static class ValueToolMethods
         {
             // The local copy has the write at once, so the application can process it while members acknowledge it.
             Task<WriteOutcome> writing = values.WriteAsync(edit.Map, edit.Key, edit.Value, cancellationToken);
-            SettingEffect? setting = inquiry is null || writing.IsFaulted
+            SettingEffect? setting = preview is null || writing.IsFaulted
                 ? null
-                : await inquiry.ConcludeAsync(cancellationToken).ConfigureAwait(false);
+                : await preview.ConcludeAsync(cancellationToken).ConfigureAwait(false);
             (WriteResult result, WriteResult possible) = await writing.ConfigureAwait(false);
             return new ValueEditReply(
                 context.Name,

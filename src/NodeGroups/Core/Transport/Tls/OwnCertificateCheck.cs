@@ -102,9 +102,9 @@ internal static class OwnCertificateCheck
         {
             if (Credentials.DescribeTime(certificate, now) is { } lapse)
             {
-                LocatedCertificate filed = credentials.Files.FirstOrDefault(
+                LocatedCertificate located = credentials.Files.FirstOrDefault(
                     one => one.Certificate.Thumbprint == certificate.Thumbprint, credentials.Files[0]);
-                return $"{filed.Location}: the certificate {Credentials.Quote(certificate.Subject)} {lapse}";
+                return $"{located.Location}: the certificate {Credentials.Quote(certificate.Subject)} {lapse}";
             }
         }
 
