@@ -38,7 +38,7 @@ internal sealed class SettingEdgeTests
     public void Usage_should_be_shown_only_for_a_wrong_argument(string argument, string variable, bool showsUsage) =>
         Assert.That(
             () => Host(Variables(variable), argument),
-            Throws.TypeOf<HostStartException>().With.Property("IsOfArguments").EqualTo(showsUsage));
+            Throws.TypeOf<HostStartException>().With.Property("IsArgumentError").EqualTo(showsUsage));
 
     [Test]
     public void Empty_key_file_of_the_configuration_should_yield_only_to_a_key_file()
