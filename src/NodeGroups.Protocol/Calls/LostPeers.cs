@@ -2,8 +2,8 @@ using NodeGroups.Protocol.Membership;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Fails the pending calls to a peer that has died or become unreachable, so that they need not wait for their
-/// timeout. If the peer is gone, its calls on this node are cancelled too.</summary>
+/// <summary>Fails this node's pending calls to a peer that has died or become unreachable, so that they need not wait
+/// for their timeout. If the peer is gone, the calls that this node is running for it are cancelled too.</summary>
 internal sealed class LostPeers(MembershipEngine membership, CallTable calls)
 {
     /// <summary>Ends the calls that a peer will not answer, according to a signal from the transport.</summary>

@@ -1,7 +1,8 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Forwards the effects of a <see cref="NodeMachine"/> to the <see cref="IEffects"/> that came with the
-/// current input. It also counts sent messages, and throws if an effect calls back into the machine.</summary>
+/// <summary>Forwards the outputs (effects) of a <see cref="NodeMachine"/> to the <see cref="IEffects"/> that came with
+/// the current input. It also counts sent messages, drops them once this node has left, and throws if an effect calls
+/// back into the machine.</summary>
 internal sealed class MachineEffects(NodeCounters counters) : IEffects
 {
     private IEffects? _shell;

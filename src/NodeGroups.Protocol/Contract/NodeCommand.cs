@@ -172,7 +172,8 @@ internal sealed record ContactSeed(NodeAddress Address) : NodeCommand;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record EndQuiet : NodeCommand;
 
-/// <summary>A command that sets the tags which members have in this node's views.</summary>
+/// <summary>A command that updates this node's copy of the tags that members have published, so that its views show
+/// them.</summary>
 internal sealed record SetTags(IReadOnlyList<MemberTags> Members) : NodeCommand;
 
 /// <summary>A member's ID and all its tags, for <see cref="SetTags"/>.</summary>

@@ -4,8 +4,8 @@ namespace NodeGroups.Protocol.Groups;
 
 /// <summary>The groups that this node knows, with their views: <c>all</c>, <c>local</c>, live groups and defined
 /// groups.</summary>
-/// <remarks>Joining a group of a defined name replaces the definition. Defining a group of a joined name leaves the
-/// live group.</remarks>
+/// <remarks>A live group and a defined group can have the same name, but this node uses only one of them. Joining
+/// deletes the definition, and defining leaves the live group.</remarks>
 internal sealed class GroupTable(NodeId self, GroupGossipOptions allOptions)
 {
     // Keyed by string, because the runtime has precompiled code for reference types. A struct key would need JIT

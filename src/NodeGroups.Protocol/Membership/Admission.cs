@@ -3,8 +3,8 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>Limits the rate at which new nodes join the cluster through this seed node (admission control).</summary>
 /// <remarks>
 /// Each join is work for every member, so a storm of joins can overload the cluster. Nodes are therefore admitted in
-/// batches. When a batch is full, further nodes wait until a later probe by this node is answered in time. A waiting
-/// node is not a member, and costs the others nothing.
+/// batches. When a batch is full, further nodes wait until a later probe by this node is answered in time, or until a
+/// timeout admits a small batch. A waiting node is not a member, and costs the others nothing.
 /// </remarks>
 internal sealed class Admission(
     MembershipState state, Prober prober, UpdateDisseminator updates, DiscoveryWait discoveryWait)

@@ -2,7 +2,7 @@ namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Tracks the peers with an open connection, and picks random peers for probes and gossip so that few new
 /// connections are needed.</summary>
-/// <remarks>It also remembers present members whose connection has closed.</remarks>
+/// <remarks>It also remembers current members whose connection has closed.</remarks>
 internal sealed class ConnectedPeers
 {
     /// <summary>The maximum number of peers stored.</summary>

@@ -5,7 +5,7 @@ namespace NodeGroups.Protocol.Membership;
 /// <remarks>
 /// A restarted seed node may know no running member, and would start a second cluster. During the wait, it therefore
 /// starts no cluster, either alone or with other joining nodes. The first message tells the two kinds of node apart, in
-/// every release: a running member sends a ping, and a joining node sends its table.
+/// every release: a running member sends a ping, and a joining node sends its member table.
 /// </remarks>
 internal sealed class DiscoveryWait(TimeSpan duration)
 {

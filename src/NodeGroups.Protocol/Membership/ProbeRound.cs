@@ -1,7 +1,7 @@
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>Chooses the next neighbour to probe, in SWIM's randomized round-robin order: each neighbour once per round,
-/// shuffled for every round.</summary>
+/// <summary>Chooses the next member to probe, in SWIM's randomized round-robin order: each member once per round,
+/// shuffled for every round. In a large cluster, only this node's neighbours are probed in this way.</summary>
 internal sealed class ProbeRound(NodeId self, MemberTable table, DeterministicRandom random)
 {
     private NodeId[] _members = [];

@@ -2,14 +2,14 @@ using System.Numerics;
 
 namespace NodeGroups.Protocol.Membership;
 
-/// <summary>The failure detector. It probes one member per probe interval, and also any member that seems to have
-/// failed.</summary>
+/// <summary>The failure detector. It normally probes one member per probe interval, and also any member that seems to
+/// have failed.</summary>
 /// <remarks>
 /// <para>It implements SWIM (Das, Gupta, Motivala 2002). If a member does not answer a ping, other members, called
 /// helpers, are asked to ping it. If they get no answer either, the member is suspected.</para>
-/// <para>An overloaded node would suspect healthy members, and so cause even more messages. Lifeguard's nacks and local
-/// health (Dadgar, Phillips, Currey 2017) prevent that: a node that misses answers, or that others suspect, waits
-/// longer and probes less often.</para>
+/// <para>An overloaded node would suspect healthy members, and so cause even more messages. Lifeguard's nacks (a
+/// helper's reports that its ping failed) and local health (Dadgar, Phillips, Currey 2017) prevent that: a node that
+/// misses answers, or that others suspect, waits longer and probes less often.</para>
 /// <para>A refused connection is hard evidence, but only about one route. It raises a suspicion before the probe ends
 /// only if a helper was refused too, or if no member could help.</para>
 /// </remarks>

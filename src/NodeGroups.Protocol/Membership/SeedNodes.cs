@@ -4,8 +4,9 @@ namespace NodeGroups.Protocol.Membership;
 /// node may start a cluster alone.</summary>
 /// <remarks>
 /// <para>Starting alone while a cluster is running would create a second cluster. So a node never starts alone if it is
-/// not a seed node, or if a seed node rejects it. A timeout does not prove that no cluster is running. If a host name,
-/// a seed source or an address that they list does not respond, the node waits for 80% of its join timeout.</para>
+/// not a seed node, or if a seed node rejects it (a rejection at an address from the seeds folder does not count). A
+/// timeout does not prove that no cluster is running. If a host name, a seed source or an address that either lists
+/// does not respond, the node waits for 80% of its join timeout.</para>
 /// <para>A seed address can be another name for this node, which only a dial reveals.</para>
 /// </remarks>
 internal sealed class SeedNodes(MachineSettings settings)

@@ -7,7 +7,7 @@ namespace NodeGroups.Protocol.Membership;
 /// <remarks>
 /// <para>A member is slow if it reports so itself, or if several of its recent probes took much longer than its best
 /// round trip of the last minutes while the probes of other members did not. So neither distance nor slow handlers make
-/// a member slow.</para>
+/// a member slow. A member that returns after it was declared dead also counts as slow for a while.</para>
 /// <para>The result is a local estimate and only a preference. No guarantee may depend on it.</para>
 /// </remarks>
 internal sealed class SlowMembers(MembershipState state)

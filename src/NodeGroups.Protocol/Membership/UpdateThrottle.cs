@@ -4,7 +4,8 @@ namespace NodeGroups.Protocol.Membership;
 /// often, so that many updates share a message.</summary>
 /// <remarks>
 /// A token bucket, computed as the time at which it would be full again (the generic cell rate algorithm of ITU-T
-/// I.371). A single change needs fewer messages than the bucket holds, so it is never delayed.
+/// I.371). A single change needs fewer messages than the bucket holds, so the bucket does not delay it after a quiet
+/// period.
 /// </remarks>
 internal sealed class UpdateThrottle(TimeSpan interval)
 {

@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Carries the distributed trace context in which the next rumor was published.</summary>
+/// <summary>Carries the distributed trace context in which the rumor or batch of rumors that follows was
+/// published.</summary>
 /// <remarks>
 /// It is a separate message because nodes of 0.1.1752 or older skip an unknown message, but close the connection for an
 /// unknown kind of rumor.

@@ -1,15 +1,16 @@
 namespace NodeGroups.Protocol;
 
 /// <summary>
-/// Requests a member's low watermarks for a group, to which it replies with <see cref="Watermarks"/>. Nodes of 0.1.1067
-/// or older skip this message.
+/// Requests a member's low watermarks for a group: for each origin, the sequence number up to which the member has
+/// received or lost all rumors. The member replies with <see cref="Watermarks"/>. Nodes of 0.1.1067 or older skip this
+/// message.
 /// </summary>
 /// <param name="Group">The group.</param>
 internal sealed record WatermarksRequest(GroupName Group) : GossipEnvelope(Group);
 
 /// <summary>
-/// Lists the sender's low watermark for every origin that it knows in a group, even if it retains no rumor of that
-/// origin. All rumors up to a low watermark were received or are lost.
+/// Lists the sender's low watermark for each origin in a group: the sequence number up to which the sender has received
+/// or lost all rumors. It includes origins without retained rumors, as far as they fit.
 /// </summary>
 /// <param name="Group">The group.</param>
 /// <param name="IsComplete">Whether, as far as the sender knows, no unlisted origin has published anything.</param>

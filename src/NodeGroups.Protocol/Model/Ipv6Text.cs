@@ -3,7 +3,8 @@ using System.Globalization;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Reads and writes IPv6 addresses as text (RFC 4291). The core may not use <c>System.Net</c>.</summary>
+/// <summary>Reads and writes IPv6 addresses as text (RFC 4291). The protocol code may not use
+/// <c>System.Net</c>.</summary>
 internal static class Ipv6Text
 {
     private const int Groups = 8;

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// An adaptive timeout for something that usually arrives without being requested. It is a multiple of the longest
-/// recently observed lag, up to a maximum.
+/// An adaptive timeout for something that a node expects, such as a rumor or a reply. It is a multiple of the longest
+/// recently observed wait (lag), up to a maximum.
 /// </summary>
 /// <remarks>
 /// Only the last 256 to 512 lags count, so a single long lag is eventually forgotten. That requires new samples. Call

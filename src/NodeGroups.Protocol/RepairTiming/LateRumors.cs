@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>Detects that a missing rumor is <em>late</em>: so many newer rumors have arrived that other members may
-/// soon evict it. Flow control then pauses the publishers.</summary>
+/// soon evict it. Flow control then pauses the publishers. A rumor is not late if its origin retains it until this node
+/// acknowledges it.</summary>
 /// <remarks>All members retain about the same amount. So this node measures what it has stored itself since it first
 /// missed the rumor. The rumor is late at a quarter of the retention limits. The rest is left for rumors in flight, and
 /// for the repair.</remarks>

@@ -13,7 +13,7 @@ namespace NodeGroups.Gossip;
 /// <para>A <em>query</em> passes through the same queues, so its reply shows both that no rumor is still in flight and
 /// how long the route takes. It requests a chunk of a nonexistent payload, to which every release replies.</para>
 /// </remarks>
-/// <param name="isEnabled">False for simulated nodes without runs, which have no links to fill.</param>
+/// <param name="isEnabled">False for simulated nodes that do not batch rumors, which have no links to fill.</param>
 /// <param name="delays">The node's delays.</param>
 /// <param name="membership">The node's membership.</param>
 /// <param name="send">Sends a query with a number.</param>

@@ -6,9 +6,9 @@ namespace NodeGroups.Gossip;
 /// to a request.</summary>
 /// <remarks>
 /// Both waits follow the longest recent lags. But a lag includes the waits of forwarders that had to request the rumor,
-/// too, so after one slow moment nodes would raise each other's waits to seconds. Therefore a node waits for an arrival
-/// at most twice as long as a reply takes. It waits longer while most requests prove needless, because the members are
-/// then overloaded, and replies would add to their load.
+/// too, so after one slow moment nodes would raise each other's waits to seconds. Therefore a node normally waits for
+/// an arrival at most twice as long as a reply takes. It waits longer while most requests prove needless, because the
+/// members are then overloaded, and replies would add to their load.
 /// <para>Lags are normally rare, so one long lag would count for hours. Every ten seconds, the remembered lags are
 /// therefore capped at the current time of a reply.</para>
 /// </remarks>

@@ -4,8 +4,8 @@ namespace NodeGroups.Gossip;
 
 /// <summary>The few members with which a node of a large group talks regularly: the next and the previous one on each
 /// of the first four rings.</summary>
-/// <remarks>Nodes with equal views are each other's neighbours. At any size, a join makes eight new links and a death
-/// four. Probes and gossip use the same rings, and so the same connections.</remarks>
+/// <remarks>Nodes with equal views are each other's neighbours. At any size, a join makes up to eight new links, and a
+/// death up to four. Probes and gossip use the same rings, and so the same connections.</remarks>
 internal static class Neighbours
 {
     /// <summary>The largest number of neighbours.</summary>

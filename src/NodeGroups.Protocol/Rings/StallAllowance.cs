@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Computes how many bytes a member may leave unacknowledged while its process, and not its link, delays its
-/// acknowledgements.</summary>
+/// <summary>Computes how many bytes of this node's rumors a member may leave unacknowledged while the member's process,
+/// and not its link, delays the acknowledgements.</summary>
 /// <remarks>
 /// A publisher must slow down for a full link, but the backlog of a frozen process delays no other member. A link that
 /// fills delays acknowledgements before it stops them. So a member that stops right after a fast acknowledgement has

@@ -3,14 +3,14 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>Computes from which member this node fetches each stripe (a subset of the chunks) of a large payload. Each
-/// stripe has a tree with different forwarders, and all members compute the same trees from the view and the rumor's
-/// id.</summary>
+/// stripe has a tree with different forwarders, and all members of a zone compute the same trees from the view and the
+/// rumor's id.</summary>
 /// <remarks>
 /// The members other than the origin are ordered by a ring and the rumor's id. With d stripes, the inner members of
 /// stripe s are at the positions s, s + d, s + 2d and so on. The first is the root, and gets the stripe from the
 /// origin. The other inner members, then the leaves, are divided evenly among the inner members. An inner member has d
 /// or d + 1 children in one tree and none in the others, so it uploads at most (d + 1) / d payloads. The origin uploads
-/// one. (SplitStream: Castro et al., SOSP 2003.)
+/// one, or one per zone, because each zone has its own trees. (SplitStream: Castro et al., SOSP 2003.)
 /// <para>With up to <see cref="FlatLimit"/> members besides the origin, each is the root of its own stripe, with
 /// all others as children. That takes two hops, and each uploads less than one payload (scatter and
 /// all-gather).</para>

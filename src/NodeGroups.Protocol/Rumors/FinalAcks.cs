@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Delays a node's departure from a group until the members have acknowledged the rumors that it has
-/// published. Only the origin retains a rumor until every member has it.</summary>
+/// <summary>Delays this node's departure from a group until the members have acknowledged the rumors that it has
+/// published. Other members do not keep a rumor until every member has it; only its origin does.</summary>
 /// <remarks>No fixed timeout suits every size and link, so the wait lasts as long as members make progress.</remarks>
 internal sealed class FinalAcks(GroupScope group, UnackedSteps steps, RetainedPayloads payloads)
 {

@@ -4,7 +4,8 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Carries out and counts the outputs of gossip in one group: messages to members, deliveries to the
 /// application, and diagnostics.</summary>
-/// <remarks>An old rumor's age precedes its payload, so that receivers retain it no longer than others do.</remarks>
+/// <remarks>An old rumor's age is sent before its payload, so that the receiver retains the rumor no longer than other
+/// members do.</remarks>
 internal sealed class GroupEffects(
     GroupPeers peers, GossipSettings settings, NodeCounters counters, IEffects effects, Outbox outbox)
 {

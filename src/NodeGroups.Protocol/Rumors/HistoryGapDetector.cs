@@ -4,10 +4,10 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Warns when this node may have missed rumors that were published after the application started, but before
 /// the node joined the group.</summary>
-/// <remarks>Such rumors count as history, so their loss is not reported otherwise. This happens after a long warm-up,
-/// and after a merge. Members evict the oldest rumors first, so nothing is missing if a rumor older than the
-/// application has arrived. Otherwise the warning starts at half of the retention, because fetching takes time,
-/// too.</remarks>
+/// <remarks>Such rumors count as history (published before the join), so their loss is not reported otherwise. This
+/// happens after a long warm-up, and after two clusters merge. Members evict the oldest rumors first, so nothing is
+/// missing if a rumor older than the application has arrived. Otherwise the warning starts at half of the retention,
+/// because fetching takes time, too.</remarks>
 internal sealed class HistoryGapDetector(GroupScope group)
 {
     private int _seenHistories;

@@ -4,7 +4,8 @@ namespace NodeGroups.Gossip;
 
 /// <summary>
 /// Tracks the missing chunks of one large payload: which are requested from which peer, and which are strays. A stray
-/// is a chunk that the parent in its stripe's tree did not deliver, and that must come from another member.
+/// is a chunk that its usual source, this node's parent in the chunk's distribution tree, did not deliver. It must come
+/// from another member.
 /// </summary>
 internal sealed class ChunkRequests(Transfer transfer)
 {

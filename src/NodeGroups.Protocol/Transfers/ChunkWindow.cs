@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Limits the bytes of large payloads that this node has requested, but not yet received, from all its parents in a
-/// group.
+/// Limits the bytes of large payloads that this node has requested, but not yet received, from all its sources in a
+/// group (its parents in the trees that distribute the chunks).
 /// </summary>
 /// <remarks>
 /// A small window leaves a long-distance link idle, and a large window makes membership probes wait behind chunks on a

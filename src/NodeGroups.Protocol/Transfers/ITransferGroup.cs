@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// The services of a gossip group that the transfer of large payloads needs: its members, the publication of a
-/// payload's description, and the delivery of the complete payload.
+/// The services of a gossip group that the transfer of large payloads needs: the group's view, the publication of the
+/// rumor that describes a payload, and the delivery of the complete payload.
 /// </summary>
 internal interface ITransferGroup
 {

@@ -7,9 +7,10 @@ namespace NodeGroups.Gossip;
 /// memory, or leave the group, without waiting for a timeout.
 /// </summary>
 /// <remarks>
-/// On the wire, an acknowledgement is a waiting request for no chunks. Nodes of 0.1.1067 or older neither send nor
-/// understand it. With such nodes, or after a lost acknowledgement, the origin waits until no member has requested the
-/// payload for a few seconds.
+/// On the wire, an acknowledgement is a chunk request that has the flag <c>Waits</c> and lists no chunks. Groups of
+/// more than 256 members use none. Nodes of 0.1.1067 or older neither send nor understand acknowledgements. With such
+/// nodes, or after a lost acknowledgement, the origin waits until no member has requested the payload for a few
+/// seconds.
 /// </remarks>
 internal sealed class PayloadAcks(ITransferGroup group, PayloadWindow window, NodeCounters counters, IEffects effects)
 {

@@ -7,8 +7,8 @@ namespace NodeGroups.Gossip;
 /// across all groups.
 /// </summary>
 /// <remarks>
-/// A payload's description is so small that it crosses any link at once. Without a window, members would fetch so many
-/// payloads concurrently that each would time out as stalled on a link of low bandwidth.
+/// The rumor that describes a payload is so small that it crosses any link at once. Without a window, members would
+/// fetch so many payloads concurrently that each would time out as stalled on a link of low bandwidth.
 /// </remarks>
 /// <param name="recentSenders">The peers from which any message has recently arrived.</param>
 /// <param name="membership">The node's membership.</param>

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Retains a group's complete large payloads for as long as other members may need to fetch them.</summary>
+/// <summary>Retains a group's complete large payloads so that other members can fetch them: for the retention time, and
+/// longer while members still need them. The <see cref="TransferBudget"/> can evict them earlier.</summary>
 internal sealed class RetainedPayloads(
     ITransferGroup group, MachineSettings settings, NodeCounters counters, PayloadWindow window, PayloadAcks acks)
 {

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Detects within a few network latencies that a parent in a large payload's trees has stopped responding, and replaces
-/// it with another member.
+/// Detects within a few network latencies that a member from which this node fetches chunks of a large payload (its
+/// parent in one of the payload's trees) has stopped responding, and replaces it with another member.
 /// </summary>
 /// <remarks>
 /// A late parent may only be waiting for the chunks itself. So it first gets a liveness query: a request for the chunk

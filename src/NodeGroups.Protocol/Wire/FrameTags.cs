@@ -1,6 +1,7 @@
 namespace NodeGroups.Protocol;
 
-/// <summary>Reads the message type of an encoded frame without decoding the frame.</summary>
+/// <summary>Reads the message type of an encoded frame without decoding the frame, and tells whether the frame may
+/// overtake queued gossip.</summary>
 internal static class FrameTags
 {
     private const int TagOffset = 10;

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Reads one element of a list.</summary>
+/// <summary>A callback with which <see cref="WireReader"/> reads one element of a list in a frame.</summary>
 internal delegate bool ReadElement<T>(ref WireReader reader, out T element);
 
 /// <summary>Reads the elements of the wire format. For invalid bytes, methods return false and do not throw.</summary>

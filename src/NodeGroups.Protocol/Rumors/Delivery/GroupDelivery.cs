@@ -4,12 +4,13 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>Delivers the rumors of one group to the application, so that each sequence number of each origin appears
-/// once: as a rumor, or as a reported loss.</summary>
-/// <remarks>An origin's low watermark is the number up to which all rumors have arrived or are abandoned. In
-/// publisher order, a message is delivered when the watermark reaches it. Missing rumors are abandoned through this
-/// class, so no loss goes unreported. A gap is abandoned when peers have evicted its rumors, when too much waits
-/// behind it, and after <see cref="GossipSettings.Retention"/> unless its origin still retains them. A shorter time
-/// would lose rumors that repair can still fetch.</remarks>
+/// once: as a rumor, or as a reported loss. Missing rumors from before this node joined are not reported as
+/// lost.</summary>
+/// <remarks>An origin's low watermark is the number up to which all rumors have arrived or are abandoned. In publisher
+/// order, a message is delivered when the watermark reaches it. Missing rumors are abandoned through this class, so
+/// that it can report the loss. A gap is abandoned when peers have evicted its rumors, when too much waits behind it,
+/// and after <see cref="GossipSettings.Retention"/> unless its origin still retains them. A shorter time would lose
+/// rumors that repair can still fetch.</remarks>
 internal sealed class GroupDelivery(GroupScope group)
 {
     private const int FewGaps = 64;

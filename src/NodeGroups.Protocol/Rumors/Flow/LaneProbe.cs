@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>The lanes that a saturated stream uses, in the order in which it tries them. A lane is one of two trees
-/// that carry the stream alternately.</summary>
+/// <summary>The lanes that this node's stream of rumors uses while it exceeds the bandwidth of its usual route, in the
+/// order in which they are tried. A lane is one of two trees that carry the stream alternately.</summary>
 internal enum Lanes
 {
     Both,
@@ -14,8 +14,9 @@ internal enum Lanes
     None,
 }
 
-/// <summary>Measures whether the two trees (lanes) of a saturated stream carry more than its usual route did. If not,
-/// it tries each tree alone, and then returns to the usual route.</summary>
+/// <summary>Measures whether the two trees (lanes) to which <see cref="SaturationDetector"/> has moved this node's
+/// stream of rumors carry more than the stream's usual route did. If not, it tries each tree alone, and then returns to
+/// the usual route.</summary>
 /// <remarks>A slow forwarder delays the acknowledgements of all members behind it, so they do not identify the
 /// forwarder. But a member forwards in only one lane. If CPU time is the limit, no lane helps.</remarks>
 /// <param name="usualRate">The bytes per second that the usual route carried.</param>

@@ -2,12 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Detects that this node's stream of rumors exceeds the bandwidth of its usual route. The stream is then
-/// <em>saturated</em>, and is divided into slices that take two trees (lanes) alternately.</summary>
+/// <summary>Detects that this node's stream of rumors exceeds the bandwidth of its usual route, such as a broadcast.
+/// The stream is then <em>saturated</em>, and is divided into batches (slices) that alternate between two trees
+/// (lanes), or between the relays of each zone.</summary>
 /// <remarks>
-/// Every burst fills its window, so only a full window with late acknowledgements indicates a full link. The better
-/// route removes this symptom, although that route is still needed. So the stream stays saturated while it waits, or
-/// while it has at least half of the rate that the usual route carried.
+/// Every burst fills its send window, so only a full window with late acknowledgements indicates a full link. The
+/// better route removes this symptom, although that route is still needed. So the stream stays saturated while it
+/// waits, or while it has at least half of the rate that the usual route carried.
 /// <para>After a short pause, that rate alone saturates the stream again, because its window has grown on the
 /// better route and would block the usual route for seconds. The rate counts only from the second saturation in a
 /// row, because after a stall it is merely the stream's own rate. A <see cref="UsualRouteProbe"/> discards a rate

@@ -5,11 +5,12 @@ namespace NodeGroups.Gossip;
 /// <summary>Writes the digests of one group, and compares a peer's digest with the rumors that this node has had
 /// (anti-entropy; Demers et al., 1987).</summary>
 /// <remarks>
-/// Both sides pull: each requests what it lacks, and the receiver of a digest replies once with its own digest if it
-/// has more. If not all origins fit into a digest, the next digest continues with the rest.
+/// Each side requests what it lacks, and the receiver of a digest replies once with its own digest if it has more. If
+/// not all origins fit into a digest, the next digest continues with the rest.
 /// <para>A digest lists an origin without retained rumors only if this node or the receiver lacks some of its rumors,
-/// so that they are counted as lost. Such an entry is only a low watermark, and does not extend how long the origin is
-/// remembered. Otherwise members would remind each other of it forever.</para>
+/// so that they are counted as lost. Such an entry holds only a low watermark (the number up to which all rumors have
+/// arrived or are lost), and does not extend how long the origin is remembered. Otherwise members would remind each
+/// other of it forever.</para>
 /// <para>An entry offers only as many rumors as every member tracks, because a joining node would otherwise start
 /// further back than its window reaches. If more are retained, a second entry for the same origin says so. Released
 /// versions skip that entry.</para>

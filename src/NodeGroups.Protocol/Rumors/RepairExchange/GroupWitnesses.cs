@@ -2,10 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Ensures that every member of a group learns of every rumor, even one that expired before it could
-/// arrive, so that the loss is reported. It checks two members for this; see <see cref="Witness"/>.</summary>
-/// <remarks>While a witness is unreachable, this node compares with the member that replied last. Repair rounds would
-/// find that member only at random, and they end when nothing is retained.</remarks>
+/// <summary>Checks that up to two other members of a group (this node's witnesses) know of the rumors that this node
+/// has had. A member thus learns even of a rumor that expired before it could arrive, and reports the loss; see
+/// <see cref="Witness"/>.</summary>
+/// <remarks>While a witness is unreachable, this node compares digests with the member that replied last. Repair rounds
+/// would find that member only at random, and they end when nothing is retained.</remarks>
 internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
 {
     private readonly Witness[] _witnesses =

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Limits how often this node sends the same rumor in reply to repair requests, if the rumor is large or part
-/// of a saturated stream.</summary>
+/// <summary>Limits how often this node sends the same rumor in reply to repair requests. It applies to rumors of the
+/// strategy Auto that exceed 8 KiB, or that belong to a stream which saturates its origin's link.</summary>
 /// <remarks>All members behind a slow or stopped forwarder miss the same rumors, and repeat their requests while the
 /// replies are queued. A copy for each request would block the link for seconds. Members without a reply fetch the
 /// rumor from members that got one.</remarks>

@@ -2,13 +2,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Requests each origin's low watermark from other members when this node joins a group, so that rumors from
-/// before the join (history) are not reported as lost.</summary>
+/// <summary>Requests from other members how far each origin has published (its low watermark) when this node joins a
+/// group, so that rumors from before the join (history) are not reported as lost.</summary>
 /// <remarks>
 /// The first sequence number whose loss counts is an origin's <em>start</em>. One reply from a member that knows all
-/// starts completes the query. A new group has no such member, so replies from all members also suffice, or from all
-/// that got a late attempt. Nodes of 0.1.1067 or older do not reply. Until completion, an origin starts at the first
-/// contact. Afterwards, a member that no reply has named starts at 1.
+/// starts completes the query. A new group has no such member, so replies from all members also suffice. After three
+/// attempts, so do replies from all members of the latest attempt. Nodes of 0.1.1067 or older do not reply. Until
+/// completion, an origin starts at the first number that this node sees. Afterwards, a member that no reply has named
+/// starts at 1.
 /// <para>When two clusters merge, the query is repeated. A merge is assumed if several members, and at least a quarter
 /// of all, are new within a short time. So the history of a much smaller cluster counts as lost. A young group can
 /// merge, too, because nodes that start together often find each other before they find the running nodes.</para>

@@ -3,10 +3,12 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>Verifies that this node's predecessor on one ring (its witness) has reached this node's low watermarks, so
-/// that no lost rumor goes unnoticed.</summary>
-/// <remarks>A ring crosses every partition of a group. So if one side has missed a rumor, one of its members is the
-/// witness of a node that had it. Without a fault, the witness shows its watermarks in the digest that it sends along
-/// the ring after each rumor, at no extra cost. Otherwise the two nodes exchange watermarks until they agree.</remarks>
+/// that lost rumors are noticed. A low watermark is the sequence number up to which a node has received or lost all
+/// rumors of an origin.</summary>
+/// <remarks>A ring crosses every partition of a group. So if one side has missed a rumor, one member of that side is
+/// the witness of a node that had it. Without a fault, the witness shows its watermarks in the digest that it sends
+/// along the ring after each rumor, at no extra cost. Otherwise the two nodes exchange watermarks until they
+/// agree.</remarks>
 internal sealed class Witness(GroupScope group, DigestExchange exchange, int ring)
 {
     /// <summary>How often the interval between attempts doubles. Nodes of 0.1.1067 or older never reply.</summary>

@@ -2,8 +2,8 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Orders the retained rumors of a group by their time of publication, so that the store can evict the oldest
 /// first.</summary>
-/// <remarks>Nearly all runs of rumors are new when they arrive, and are appended to a linked list. Runs that arrive old
-/// go into a heap.</remarks>
+/// <remarks>Nearly all runs (batches of consecutive rumors) are new when they arrive, and are appended to a linked
+/// list. Runs that arrive old go into a heap.</remarks>
 internal sealed class AgeOrder
 {
     private readonly PriorityQueue<StoredRun, long> _old = new();

@@ -1,7 +1,8 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>Remembers the last known sequence number (low watermark) of up to 1,024 origins for which this node has no
-/// log. If such an origin returns, its earlier rumors must not be reported as lost.</summary>
+/// <summary>Remembers the last known sequence number of up to 1,024 origins for which this node keeps no
+/// <see cref="OriginLog"/>, usually because they have left. If such an origin returns, its earlier rumors must not be
+/// reported as lost.</summary>
 internal sealed class ForgottenOrigins
 {
     private const int Limit = 1024;

@@ -5,9 +5,9 @@ namespace NodeGroups.Gossip;
 /// <summary>Holds an <see cref="OriginLog"/> for each node that has published in a group, and limits the number of
 /// origins that are not known as members of the cluster.</summary>
 /// <remarks>A rumor may arrive before this node knows its origin as a member. So up to
-/// <see cref="GossipSettings.StrangersLimit"/> unknown origins are allowed. A new origin replaces one only if no
-/// message has named that one for <see cref="GossipSettings.Retention"/>, because a late copy would otherwise be
-/// delivered twice. Repair fetches refused rumors when their origin proves to be a member.</remarks>
+/// <see cref="GossipSettings.StrangersLimit"/> unknown origins are allowed. A further unknown origin replaces an older
+/// one only if no message has named the older one for <see cref="GossipSettings.Retention"/>, because a late copy would
+/// otherwise be delivered twice. Repair fetches refused rumors when their origin proves to be a member.</remarks>
 internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicate<NodeId> isMember)
 {
     private readonly Dictionary<NodeId, OriginLog> _byOrigin = [];

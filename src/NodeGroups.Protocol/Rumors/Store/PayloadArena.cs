@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>An arena of reusable memory blocks that holds the payloads of a group's retained rumors.</summary>
+/// <summary>An arena of reusable memory blocks that holds the payloads of a group's retained rumors: the small ones,
+/// and larger ones once the store is full.</summary>
 /// <remarks>Without it, a stream would allocate thousands of arrays a second that live too long to be collected
 /// cheaply. Only the store may see this memory: receivers get copies.</remarks>
 internal sealed class PayloadArena

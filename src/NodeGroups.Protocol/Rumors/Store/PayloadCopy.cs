@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Copies a rumor's payload out of a larger shared buffer, so that retaining the payload does not keep that
-/// buffer in use.</summary>
+/// <summary>Copies a rumor's payload out of a much larger shared buffer, so that retaining the payload does not keep
+/// that buffer in use.</summary>
 internal static class PayloadCopy
 {
     /// <summary>Returns the payload in an array of its own, or in one that holds little else.</summary>

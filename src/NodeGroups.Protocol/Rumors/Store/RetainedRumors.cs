@@ -1,8 +1,8 @@
 namespace NodeGroups.Gossip;
 
 /// <summary>Indexes the retained rumors of one origin by sequence number.</summary>
-/// <remarks>The runs of rumors are in a sorted ring buffer. Nearly all are added at its end and removed at its start.
-/// For other positions, the shorter side is shifted.</remarks>
+/// <remarks>The runs (batches of consecutive rumors) are in a sorted ring buffer. Nearly all are added at its end and
+/// removed at its start. For other positions, the shorter side is shifted.</remarks>
 internal sealed class RetainedRumors
 {
     private const int InitialSlots = 4;

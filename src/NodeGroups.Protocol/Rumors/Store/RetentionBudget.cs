@@ -4,9 +4,9 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Limits the memory that the retained rumors of all groups take together, on a node with a small
 /// heap.</summary>
-/// <remarks>Beyond the limit, the largest store evicts its oldest rumors, so that a busy group does not displace a
-/// quiet one. This node's own rumors are never evicted while it awaits their acknowledgements. Instead, the publisher
-/// waits before they fill the budget.</remarks>
+/// <remarks>Beyond the limit, the group that retains the most evicts its oldest rumors, so that a busy group does not
+/// displace a quiet one. The budget does not evict this node's own rumors while the node awaits their acknowledgements.
+/// Instead, the publisher waits before they fill the budget.</remarks>
 internal sealed class RetentionBudget(long limit, IEffects effects)
 {
     /// <summary>What a <see cref="StoredRun"/> and its slot take besides the payloads.</summary>

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Holds, for one origin, the low watermark that each <see cref="Witness"/> has reported: the number up to
-/// which the witness has received or abandoned all rumors.</summary>
+/// <summary>Holds, for one origin, the low watermark that each <see cref="Witness"/> (a member that this node checks
+/// for lost rumors) has reported: the number up to which the witness has received or abandoned all rumors.</summary>
 [InlineArray(Count)]
 internal struct WitnessWatermarks
 {

@@ -9,11 +9,11 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// <para>Members may measure size, rate and loss differently, but a tree works only if all members agree. So the route
 /// travels with every copy. If a copy has no route, or a route that this version does not know, a node routes it like a
-/// single rumor of its own. On rings, the origin sends twice as many copies as other nodes, and the receivers
-/// acknowledge them.</para>
-/// <para>Zones take precedence (<see cref="ZoneRelays"/>), followed by a saturated stream
-/// (<see cref="TwinTreeChoice"/>). Otherwise <see cref="RouteChoice"/> decides. It limits broadcasts, because they put
-/// all the work on the origin and delay its other messages.</para>
+/// single rumor of its own. On rings, the origin sends twice as many copies as other nodes, and outside a fast stream
+/// the receivers acknowledge them.</para>
+/// <para>In groups of up to 100 members, zones take precedence (<see cref="ZoneRelays"/>), followed by a stream that
+/// saturates the origin's link (<see cref="TwinTreeChoice"/>). Otherwise <see cref="RouteChoice"/> decides. It limits
+/// broadcasts, because they put all the work on the origin and delay its other messages.</para>
 /// </remarks>
 /// <param name="fanout">The number of rings for small rumors; null, or a reliability, to compute it.</param>
 internal sealed class AutoStrategy(Fanout? fanout) : IRunAware

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// One of two complementary binary trees that share the upload of a saturated stream. The tree spans all members except
-/// the origin, which sends one copy to the root.
+/// One of two complementary binary trees that share the upload of a stream of rumors that saturates its origin's link.
+/// The tree spans all members except the origin, which sends one copy to the root.
 /// </summary>
 /// <remarks>
 /// Each ring defines two such trees. One lists the members forward from the origin, and its twin lists them backward,

@@ -8,8 +8,8 @@ namespace NodeGroups.Gossip;
 /// </summary>
 /// <remarks>
 /// A member that fails to forward delays its whole subtree. So a tree is used only if all its inner members have agreed
-/// to forward and acknowledge rumors in time. A member that is slow or stopped, has another strategy, or runs 0.1.1443
-/// or older can only be a leaf. The strategy's state for a member is 1 once the member has agreed.
+/// to forward, and are acknowledging rumors in time. A member that is slow or stopped, has another strategy, or runs
+/// 0.1.1443 or older can only be a leaf. The strategy's state for a member is 1 once the member has agreed.
 /// </remarks>
 internal sealed class TwinTreeChoice
 {

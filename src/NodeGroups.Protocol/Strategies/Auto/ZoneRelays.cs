@@ -7,8 +7,9 @@ namespace NodeGroups.Gossip;
 /// receives the rumor from the origin and forwards it to the rest of the zone.
 /// </summary>
 /// <remarks>
-/// A saturated stream changes its relays with each slice, and also uses a relay in the origin's own zone. So the origin
-/// uploads one copy per zone, and the members of a zone share the remaining uploads.
+/// A stream that saturates the origin's link changes its relays with each batch of rumors (slice), and also uses a
+/// relay in the origin's own zone. So the origin uploads one copy per zone, and the members of a zone share the
+/// remaining uploads.
 /// </remarks>
 internal static class ZoneRelays
 {

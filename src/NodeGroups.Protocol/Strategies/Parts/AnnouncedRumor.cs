@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Tracks a rumor that peers have announced but that has not arrived: its announcers, and the requests sent to them.
+/// Tracks a rumor that peers have announced (by sending only its ID) but that has not arrived: up to three announcers,
+/// and the requests sent to them.
 /// </summary>
 internal struct AnnouncedRumor
 {

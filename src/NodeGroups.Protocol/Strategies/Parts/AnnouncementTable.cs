@@ -5,8 +5,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Tracks a bounded number of rumors that peers have announced but that have not arrived, and decides when and from
-/// which announcer to request each rumor.
+/// Tracks a bounded number of rumors that peers have announced (by sending only their IDs) but that have not arrived,
+/// and decides when and from which announcer to request each rumor.
 /// </summary>
 /// <remarks>
 /// <para>An announcement can overtake the payload, which travels along the tree. A request that is sent too early

@@ -1,6 +1,7 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The timeouts with which a tree strategy requests rumors that were announced but have not arrived.</summary>
+/// <summary>The timeouts with which a tree strategy requests rumors that peers have announced by ID but that have not
+/// arrived.</summary>
 /// <param name="Arrival">The minimum wait for a payload, counted from when it should arrive.</param>
 /// <param name="Reply">The minimum wait for the reply to a request.</param>
 /// <param name="Jitter">The maximum random share that is added to a wait. It keeps the nodes that miss a rumor from all

@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Suppresses most announcements of a fast stream of rumors, for a bounded number of origins.</summary>
+/// <summary>Suppresses most announcements (messages with only a rumor's ID) in a fast stream of rumors, for a bounded
+/// number of origins.</summary>
 /// <remarks>
 /// Announcing every rumor of a fast stream is expensive. Sequence numbers have no gaps, so a member that receives or
 /// requests one rumor also learns which earlier rumors it lacks. It is therefore enough to announce every 32nd rumor.

@@ -5,9 +5,9 @@ namespace NodeGroups.Gossip;
 /// number of rings.
 /// </summary>
 /// <remarks>
-/// All nodes compute the same rings, so each member is the target of exactly as many nodes as the fan-out, and no
-/// member is missed by chance. The origin's copies are acknowledged (see <see cref="RingFirstHop"/>), except in a fast
-/// stream, where the next rumor reveals a gap.
+/// All nodes compute the same rings, so each member is the target of one node on each ring, and no member is missed by
+/// chance. The origin's copies are acknowledged (see <see cref="RingFirstHop"/>), except in a fast stream, where the
+/// next rumor reveals a gap.
 /// </remarks>
 internal sealed class RingPushStrategy(Fanout? fanout) : IRunAware
 {

@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Estimates how long feedback keeps arriving after rumor mongering has stopped sending a rumor.</summary>
+/// <summary>Estimates how long feedback (replies that a member already had the rumor) keeps arriving after rumor
+/// mongering has stopped sending a rumor.</summary>
 /// <remarks>
 /// Late feedback means that each round during the lag sent a needless copy. In a stream, those copies delay the
 /// feedback further, so the strategy lengthens its round interval to this lag.

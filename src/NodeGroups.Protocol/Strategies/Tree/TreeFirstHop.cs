@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Gossip;
 
 /// <summary>
-/// Protects the first hop of a rumor that travels along a tree. If a child of the origin does not acknowledge its copy,
-/// the origin sends the rumor to that child's children.
+/// Protects the first hop of a rumor that travels along a tree in a large group. If a child of the origin does not
+/// acknowledge its copy, the origin sends the rumor to that child's children.
 /// </summary>
 /// <remarks>
 /// <para>Each copy from the origin serves a large subtree, which would have to wait for announcements if the copy were
