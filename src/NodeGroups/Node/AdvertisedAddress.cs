@@ -3,7 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Chooses the address to advertise for a node that listens on all interfaces.</summary>
+/// <summary>Chooses the address to advertise for a node that listens on all interfaces. It fails unless the machine has
+/// exactly one suitable address.</summary>
 internal static class AdvertisedAddress
 {
     /// <summary>Returns the address to advertise if the options specify none; null to advertise the listening

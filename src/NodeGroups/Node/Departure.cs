@@ -5,9 +5,10 @@ namespace NodeGroups;
 
 /// <summary>Announces this node's shutdown, so that other nodes stop calling it before its handlers stop.</summary>
 /// <remarks>
-/// A node whose code may still send messages <em>drains</em>: other applications see it leave, but it stays a member of
-/// the protocol. It thus keeps its flow control, receives messages, and learns of joins and failures. A node that
-/// cannot drain leaves at once, and can then reach only the members of that moment, over its open connections.
+/// A node whose code may still send messages <em>drains</em>: it disappears from the views that other instances'
+/// applications see, but stays a member of the protocol. It thus keeps its flow control, receives messages, and learns
+/// of joins and failures. A node that has nothing more to send, or whose cluster is too large, leaves at once, and can
+/// then reach only the members of that moment, over its open connections.
 /// </remarks>
 internal sealed class Departure(NodeContext context)
 {

@@ -4,10 +4,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Runs the steps by which a new node joins the cluster and fetches its state. The steps are the same for
-/// every cluster size.</summary>
-/// <remarks>A partner is a member that <see cref="GroupPartners"/> chooses. Right after the admission, that is usually
-/// the seed node, because the connection to it is open.</remarks>
+/// <summary>Runs the steps by which a new node joins the cluster and fetches the cluster's shared state. The steps are
+/// the same for every cluster size.</summary>
+/// <remarks>The state comes from a partner, a member that <see cref="GroupPartners"/> chooses. That is usually the seed
+/// node that has just admitted this node, because the connection to it is open.</remarks>
 internal static class NodeJoin
 {
     /// <summary>Runs a new node, and waits until it has joined.</summary>

@@ -6,8 +6,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>Retries at startup while the port or the data folder is in use. Hosts such as IIS start a new process while
-/// its predecessor is still running.</summary>
+/// <summary>Retries at startup while the port or the data folder is in use. Servers such as IIS start a new process
+/// while its predecessor is still running.</summary>
 /// <param name="limit">The total time for all waits of one startup; zero to fail at once.</param>
 /// <param name="clock">A clock that runs by itself.</param>
 /// <param name="logger">The node's log.</param>

@@ -1,7 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>Maintains the file <see cref="NodeOptions.ReadyFile"/>, which exists while the node is ready.
-/// Thread-safe.</summary>
+/// <summary>Maintains the file <see cref="NodeOptions.ReadyFile"/>, which shows that the node is ready. A timer deletes
+/// or recreates it as readiness changes. Thread-safe.</summary>
 internal sealed class ReadyFile
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromSeconds(5);

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Balances the load of calls to any one member of a group, by choosing the order in which members are tried.
-/// Thread-safe.</summary>
+/// <summary>Chooses the order in which <c>CallAnyAsync</c> tries a group's members: randomly, with suspect members
+/// last. Slow members come late too, if the others can take their load. Thread-safe.</summary>
 internal sealed class CallBalancer(INodeLoop loop)
 {
     /// <summary>Bounds the entries of departed members. The table is cleared at this size, and later calls refill

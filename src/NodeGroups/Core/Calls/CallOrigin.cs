@@ -2,8 +2,8 @@ using System.Diagnostics;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Encodes the trace context of a call, together with a flag that says whether a handler made the
-/// call.</summary>
+/// <summary>Encodes the trace context of a call, together with a flag that says whether a handler made the call.
+/// <see cref="HandlerSlots"/> needs the flag to avoid deadlocks.</summary>
 /// <remarks>A W3C trace context starts with its version, <c>00</c>. A handler's call has <c>01</c> instead, or only
 /// <c>01</c> if there is no trace. Older nodes still read the same trace from it.</remarks>
 internal static class CallOrigin

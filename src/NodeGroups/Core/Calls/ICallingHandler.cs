@@ -1,8 +1,8 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Is notified when a running handler starts or ends an outgoing call, so that nested calls can use the
-/// handler's slot while it waits.</summary>
-/// <remarks>Notifications of a run that has ended meanwhile have no effect.</remarks>
+/// <summary>Is notified when a running handler starts or ends an outgoing call, so that the waiting handler can lend
+/// its concurrency slot (see <see cref="HandlerSlots"/>).</summary>
+/// <remarks>Notifications that arrive after the handler has ended have no effect.</remarks>
 internal interface ICallingHandler
 {
     void OnCallStarted(HandlerScope run);

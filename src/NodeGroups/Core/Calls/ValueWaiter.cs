@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>An outgoing call whose deserialized result is awaited as a task. The thread that ends the call reuses this
-/// object for its next call.</summary>
+/// <summary>An outgoing call whose deserialized result is awaited as a task. The thread that completes the task may
+/// reuse this object for its next call.</summary>
 internal sealed class ValueWaiter<TReply> : CallWaiter
 {
     [ThreadStatic]

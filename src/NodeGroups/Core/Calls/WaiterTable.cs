@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Stores objects that await a response from the node's loop, and finds each by a numeric token.
-/// Thread-safe.</summary>
+/// <summary>Stores objects that await a result from the node's loop, such as pending calls, and finds each by a numeric
+/// token. Thread-safe.</summary>
 /// <remarks>A token combines a slot's index and generation, so that a late response never finds the slot's next
 /// object.</remarks>
 internal sealed class WaiterTable<T>

@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The values of the reason tag in the metric for dropped frames. The remarks say what to do.</summary>
+/// <summary>The values of the reason tag in the metric for dropped frames. Each value's remarks tell the operator what
+/// to do.</summary>
 internal static class FrameDropReasons
 {
     /// <summary>There was no connection to the peer.</summary>

@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Logs the exceptions of listeners to metrics and traces. A listener belongs to the process, so each running
-/// node logs them, at most once per minute. Thread-safe.</summary>
+/// <summary>Logs the exceptions that the application's metric and trace listeners throw. A listener belongs to the
+/// process, so each running node logs them, at most once per minute. Thread-safe.</summary>
 internal static class ListenerFailures
 {
     private static readonly ConcurrentDictionary<NodeId, Target> s_nodes = new();

@@ -7,7 +7,8 @@ namespace NodeGroups.Runtime;
 
 /// <summary>
 /// Logs members that become suspect, die or recover, and combines simultaneous events into one entry. If half of the
-/// cluster is lost within seconds, a further entry names the network as the likely cause. Thread-safe.
+/// cluster, and at least two members, are lost within seconds, a further entry names the network as the likely cause.
+/// Thread-safe.
 /// </summary>
 /// <param name="logger">The node's log.</param>
 /// <param name="time">The clock.</param>

@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>A node and the tag of its metrics.</summary>
+/// <summary>Pairs a node with the tag that distinguishes its metrics from those of other nodes in the
+/// process.</summary>
 /// <param name="Node">The node.</param>
 /// <param name="Tag">
 /// The node's name; <c>name#2</c> for the second node with this name in the process. The node's ID would create new

@@ -6,7 +6,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>
 /// Records the metrics of all nodes in the process. Listeners are application code, so their exceptions are logged, and
-/// the node's loop does not wait for them. Thread-safe.
+/// the node's loop leaves recording to the thread pool. Thread-safe.
 /// </summary>
 /// <remarks>
 /// The instruments exist only while the process has nodes. .NET keeps a global list of instruments, which would

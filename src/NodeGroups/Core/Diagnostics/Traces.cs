@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Runtime;
 
 /// <summary>
-/// Starts and ends the tracing activities of calls, handlers, publications and subscribers. Tags are set at the start,
-/// so that samplers see them. Thread-safe.
+/// Starts and ends the tracing activities of calls, handlers, publications and subscribers. Tags other than the outcome
+/// are set at the start, so that samplers see them. Thread-safe.
 /// </summary>
 internal static class Traces
 {

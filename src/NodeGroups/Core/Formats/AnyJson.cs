@@ -3,7 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>The source-generated metadata for arbitrary JSON of applications, with the usual depth limit.</summary>
+/// <summary>The source-generated metadata for an application's untyped JSON (<see cref="JsonElement"/>), with the
+/// serializer's default depth limit.</summary>
 [JsonSourceGenerationOptions(Converters = [typeof(AnyJsonConverter)])]
 [JsonSerializable(typeof(JsonElement))]
 internal sealed partial class AnyJson : JsonSerializerContext;

@@ -1,6 +1,6 @@
 namespace NodeGroups;
 
-/// <summary>Writes a Boolean as one byte.</summary>
+/// <summary>The payload format for a Boolean, as one byte.</summary>
 internal sealed class FlagFormat : ValueFormat<bool>
 {
     public static FlagFormat Instance { get; } = new();

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace NodeGroups;
 
-/// <summary>Compares JSON by its content.</summary>
+/// <summary>Compares two JSON values by their content. Either value may be undefined.</summary>
 internal static class JsonEquality
 {
     /// <summary>Compares two values, either of which may be missing.</summary>

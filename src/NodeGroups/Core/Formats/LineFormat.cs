@@ -3,8 +3,10 @@ using System.Text;
 
 namespace NodeGroups;
 
-/// <summary>The base class of payload formats that write a value as one line of <see cref="Fields"/>.</summary>
-/// <remarks>Child processes use these formats instead of JSON, to start faster.</remarks>
+/// <summary>The base class of payload formats that write a value as one line of name-value pairs
+/// (<see cref="Fields"/>).</summary>
+/// <remarks>Messages that are needed at startup use these formats, so that a child process need not load the JSON
+/// serializer.</remarks>
 /// <typeparam name="T">A class, as classes share compiled code.</typeparam>
 internal abstract class LineFormat<T> : ValueFormat<T>
     where T : class

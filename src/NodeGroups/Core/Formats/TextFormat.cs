@@ -3,7 +3,7 @@ using System.Text;
 
 namespace NodeGroups;
 
-/// <summary>Writes text as UTF-8.</summary>
+/// <summary>The payload format for a string, as UTF-8.</summary>
 internal sealed class TextFormat : ValueFormat<string>
 {
     public static TextFormat Instance { get; } = new();

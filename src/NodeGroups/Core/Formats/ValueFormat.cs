@@ -2,7 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace NodeGroups;
 
-/// <summary>Writes values as the payload of a message, and reads them. Immutable.</summary>
+/// <summary>The base class of serializers for the payloads of messages, call arguments and replies.
+/// Thread-safe.</summary>
 /// <typeparam name="T">The values.</typeparam>
 internal abstract class ValueFormat<T>
 {

@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The methods by which nodes query each other's status and reachability, and change defined
-/// groups.</summary>
+/// <summary>Declares and serves the library's RPC methods by which nodes query each other's status, reachability and
+/// subscriptions, confirm a shutdown, and administer defined groups.</summary>
 internal static class BuiltInMethods
 {
     public static RpcMethod<Nothing, NodeStatus> Status { get; } =

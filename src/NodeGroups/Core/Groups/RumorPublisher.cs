@@ -4,8 +4,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Publishes this node's messages and gossiped calls as rumors, and makes publishers wait under back-pressure.
-/// Thread-safe.</summary>
+/// <summary>Publishes this node's messages and calls without replies as rumors, and makes publishers wait under
+/// back-pressure. Thread-safe.</summary>
 internal sealed class RumorPublisher(NodeContext context)
 {
     private int _publications;

@@ -3,7 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Detects handlers that block thread pool threads, and logs the worst at most every ten seconds.</summary>
+/// <summary>Detects handlers that block thread pool threads, and logs the handler that blocks the most, at most every
+/// ten seconds.</summary>
 internal sealed class BlockingHandlerDetector(ILogger logger, TimeProvider time)
 {
     private readonly RateLimit _limit = new(time, limit: 1, TimeSpan.FromSeconds(10));

@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 /// <summary>The untyped base class of a method's registered handler, which the dispatcher runs with a serialized
 /// argument.</summary>
 /// <param name="method">The method's name.</param>
-/// <param name="isBuiltIn">Whether the library serves it, not the application.</param>
+/// <param name="isBuiltIn">Whether the library serves the method, not the application.</param>
 /// <param name="isGossiped">For a method of the library: whether rumors may call it.</param>
 internal abstract class Handler(string method, bool isBuiltIn, bool isGossiped = false)
 {
@@ -80,7 +80,7 @@ internal abstract class TypedHandler<TRequest, TReply>(RpcMethod<TRequest, TRepl
     }
 }
 
-/// <summary>A registered handler that checks the caller's permission, and then runs a delegate.</summary>
+/// <summary>A registered handler that runs a delegate, after an optional check of the caller's permission.</summary>
 /// <param name="method">The method.</param>
 /// <param name="handler">The function that serves it.</param>
 /// <param name="isGossiped">For a method of the library: whether rumors may call it.</param>

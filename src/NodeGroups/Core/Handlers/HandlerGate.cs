@@ -1,8 +1,9 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Keeps other nodes' calls away from handlers until the application has started. Thread-safe.</summary>
+/// <summary>Keeps other nodes' calls away from the application's handlers until the application has started.
+/// Thread-safe.</summary>
 /// <remarks>A direct call is refused, because its caller can try another member. A gossiped call is never repeated, so
-/// it waits here without occupying a handler slot.</remarks>
+/// it waits here without counting as a running handler.</remarks>
 internal sealed class HandlerGate
 {
     private readonly Lock _lock = new();

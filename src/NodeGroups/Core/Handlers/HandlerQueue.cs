@@ -1,7 +1,8 @@
 namespace NodeGroups.Runtime;
 
 /// <summary>One handler's queue of waiting invocations, and its count of running invocations. Each handler has one
-/// queue for ordinary calls and one for nested calls. See <see cref="HandlerSlots"/>.</summary>
+/// queue for ordinary calls and one for nested calls, which are made from inside a handler. See
+/// <see cref="HandlerSlots"/>.</summary>
 /// <param name="isNested">Whether handlers made the calls.</param>
 internal sealed class HandlerQueue(bool isNested)
 {

@@ -11,7 +11,8 @@ namespace NodeGroups.Runtime;
 /// call itself. The caller's timeout and the limit of calls to one peer bound their number.</item>
 /// </list>
 /// A handler may also wait for something that another handler provides, so one handler must not starve the others. With
-/// a limit of 64, a handler with fewer than 8 running invocations may use 72 slots, and 80 for nested calls.
+/// a limit of 64, a handler with fewer than 8 running invocations may start another until 72 slots are in use, or 80
+/// for a nested call.
 /// </remarks>
 /// <param name="limit">The number of slots.</param>
 /// <param name="queueLimit">How many invocations of each kind may wait.</param>

@@ -2,9 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>One run of a handler, for a call, a rumor or this node itself.</summary>
-/// <remarks>The object is reused once the loop has sent the reply. Code that needs a lasting reference must keep
-/// <see cref="Run"/> instead.</remarks>
+/// <summary>One execution of a handler, for a direct call, a gossiped call, or this node's own use, such as a
+/// schedule.</summary>
+/// <remarks>A direct call's object is reused once the node's loop has sent the reply. Code that needs a lasting
+/// reference must keep <see cref="Run"/> instead.</remarks>
 internal sealed class Invocation(HandlerDispatcher dispatcher) : ICallingHandler, ILoopInput
 {
     private static readonly RawReply s_failed = new(CallResult.HandlerFailed, "The handler failed.", default);

@@ -4,8 +4,9 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Tracks a node's running and waiting handler invocations, and decides which are still accepted during
 /// shutdown. Thread-safe.</summary>
-/// <remarks>The library's methods have separate slots, so that the node can be administered whatever the application's
-/// handlers do. They also stop later, because the application's handlers need channels, values and caches.</remarks>
+/// <remarks>The library's methods have a separate concurrency limit, so that the node can be administered whatever the
+/// application's handlers do. These methods also stop later, because the application's handlers need channels, values
+/// and caches.</remarks>
 internal sealed class InvocationTable(NodeId self, NodeOptions options, long? budget)
 {
     /// <summary>How many methods of the library may run at a time.</summary>

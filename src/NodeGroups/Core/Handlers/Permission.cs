@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Runs the application's authorization callback for a request that would change this node, and refuses the
-/// request unless the callback allows it.</summary>
+/// <summary>Runs the application's authorization callback for a call to a protected library method, which may read or
+/// change this node, and refuses the call unless the callback allows it. Some callers, such as members, can be
+/// exempt.</summary>
 /// <param name="own">This node, whose requests are always allowed; none to check them too.</param>
 /// <param name="authorize">The callback; null to allow everything.</param>
 /// <param name="option">The name of the callback's option.</param>

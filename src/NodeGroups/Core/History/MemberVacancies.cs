@@ -6,8 +6,8 @@ namespace NodeGroups.Runtime;
 /// have not been replaced. Not thread-safe.</summary>
 /// <remarks>A restarted instance has a new id, so ids cannot show that it replaces a failed member. Instead, each
 /// missing member leaves a vacancy. A joining member fills one vacancy: the one with its address, or else one with its
-/// name. So a failure counts until as many members with that name are present as before. The successor may join before
-/// the failure is detected.</remarks>
+/// name. So a failure counts until as many members with that name are present as before, but for at most an hour. The
+/// successor may join before the failure is detected.</remarks>
 /// <param name="time">The node's clock.</param>
 /// <param name="detectionTime">How long it can take to notice that a member has ended.</param>
 internal sealed class MemberVacancies(TimeProvider time, TimeSpan detectionTime)

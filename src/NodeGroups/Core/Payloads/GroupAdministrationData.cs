@@ -3,7 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>The serialized request to define, change or delete a group. Only some requests have members.</summary>
+/// <summary>The serialized request to define, read, change or delete a defined group. Only some requests list member
+/// addresses.</summary>
 internal sealed record GroupRequest(
     GroupName Group, IReadOnlyList<NodeAddress>? Members = null, GroupOptionsData? Options = null);
 

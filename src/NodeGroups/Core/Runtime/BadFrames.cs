@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Closes the connections of peers that send invalid frames, and counts and logs them at a limited
-/// rate.</summary>
+/// <summary>Logs invalid received frames at a limited rate, and closes the sender's connection if the transport
+/// supports that. Also counts frames without a sender ID.</summary>
 internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvider timeProvider)
 {
     private const string CheckOwnTransport =

@@ -2,11 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Decides when to send the gossip that the state machine has queued. Only the node's loop may use
+/// <summary>Decides when to send the gossip that the protocol's state machine has queued. Only the node's loop may use
 /// it.</summary>
-/// <remarks>Gossip is normally sent at the end of each batch. But a publisher in a tight loop causes one batch per
-/// message, and would get one frame per message. So during a burst, the flush is queued to the thread pool. An idle
-/// pool runs it at once, and a busy pool runs it later, when more messages can share a frame.</remarks>
+/// <remarks>Gossip is normally sent when the loop ends a batch of inputs. But a publisher in a tight loop causes one
+/// batch per message, and would get one frame per message. So during a burst, the flush is queued to the thread pool.
+/// An idle pool runs it at once, and a busy pool runs it later, when more messages can share a frame.</remarks>
 internal sealed class GossipFlush(INodeLoop loop, LoopGuard guard) : ILoopInput, IThreadPoolWorkItem
 {
     /// <summary>A publication within this time after the last flush belongs to a burst.</summary>

@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The job that runs for each key that this node owns in one group, as shutdown and health checks see
-/// it.</summary>
+/// <summary>Lets shutdown, status and metrics stop or inspect a job that runs once for each key that this node owns in
+/// a group.</summary>
 internal interface IOwnedWork
 {
     GroupName Group { get; }

@@ -3,8 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Counts the exceptions that the node's loop catches while it processes inputs, and logs them at a limited
-/// rate. Thread-safe.</summary>
+/// <summary>Counts the exceptions that the node's loop catches while it processes messages and commands, and logs them
+/// at a limited rate. Thread-safe.</summary>
 internal sealed class InputFailures(ILogger logger, TimeProvider timeProvider)
 {
     private readonly RateLimitedLog _log =

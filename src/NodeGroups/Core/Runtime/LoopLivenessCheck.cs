@@ -1,7 +1,6 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Checks for the liveness health check that the node's loop still processes its inputs.
-/// Thread-safe.</summary>
+/// <summary>Detects that the node's event loop is stuck, for the liveness health check. Thread-safe.</summary>
 /// <param name="post">Posts a marker to the loop, which completes it.</param>
 /// <param name="time">The node's clock.</param>
 internal sealed class LoopLivenessCheck(Action<TaskCompletionSource> post, TimeProvider time)

@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Logs the events that the protocol's state machine reports, at most ten of each kind per second. It first
-/// records membership events in the <see cref="MemberHistory"/>.</summary>
+/// <summary>Logs the events that the protocol's state machine reports, such as joins and lost messages. It combines or
+/// rate-limits frequent entries. It first records membership events in the <see cref="MemberHistory"/>.</summary>
 internal sealed class NoticeLog
 {
     private readonly ILogger _logger;

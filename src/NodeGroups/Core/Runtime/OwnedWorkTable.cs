@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Tracks the jobs that a node runs for the keys it owns, one per group, so that shutdown can stop them before
-/// the node leaves. Thread-safe.</summary>
+/// <summary>Tracks the jobs that a node runs for the keys it owns, at most one job per group, so that shutdown can stop
+/// them before the node leaves. Thread-safe.</summary>
 internal sealed class OwnedWorkTable
 {
     private readonly Lock _lock = new();

@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Remembers which nodes called the application's handlers in the last second, so that a shutdown can notify
-/// them. Also counts calls to the library's own handlers. Thread-safe.</summary>
+/// <summary>Remembers which nodes called the application's handlers in the last second, so that this node can notify
+/// those callers when it shuts down. Also counts calls to the library's own handlers. Thread-safe.</summary>
 internal sealed class RecentCallers(INodeLoop loop, NodeId self)
 {
     private const int CallerLimit = 4096;

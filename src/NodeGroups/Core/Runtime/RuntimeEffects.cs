@@ -4,7 +4,8 @@ using NodeGroups.Transport;
 namespace NodeGroups.Runtime;
 
 /// <summary>Carries out the actions that the protocol's state machine requests, such as sending a frame, delivering a
-/// message or starting a handler. It never waits or runs user code.</summary>
+/// message or starting a handler. It never waits, and leaves handlers and subscribers to run outside the node's
+/// loop.</summary>
 internal sealed class RuntimeEffects(
     NodeRuntime runtime,
     ITransport transport,

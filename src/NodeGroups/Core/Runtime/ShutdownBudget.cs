@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Divides the time in which a node has to stop among the steps of its shutdown.</summary>
+/// <summary>Divides the time in which a node has to stop among the steps of its shutdown. Leaving a group uses the same
+/// default timeouts.</summary>
 /// <param name="grace">The timeout of the whole shutdown; null to give each step its default timeout.</param>
 /// <param name="hasChildren">Whether child nodes have to stop, which need most of the time.</param>
 /// <param name="time">The clock.</param>

@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Detects that the workers of a <see cref="WorkQueue{T}"/> are blocked while items wait, and requests another
-/// worker. Thread-safe.</summary>
+/// <summary>Detects that the workers (thread pool work items) of a <see cref="WorkQueue{T}"/> are blocked while items
+/// wait, and requests another worker. Thread-safe.</summary>
 /// <remarks>
 /// A worker may never end, for example if a program's main code continues on it after awaiting a call. But most workers
 /// end within microseconds, so a periodic check is cheaper than always starting a second worker. The 1 ms timer runs

@@ -3,7 +3,7 @@ namespace NodeGroups.Runtime;
 /// <summary>The file operations that a node's data folder needs, as an interface that test clusters can simulate.
 /// Thread-safe.</summary>
 /// <remarks>Paths are absolute. Methods may block, and throw the usual file exceptions. There is no rename: not every
-/// system can flush a folder, so a power failure could undo it.</remarks>
+/// system can flush a folder, so a power failure could undo a rename.</remarks>
 internal interface IDisk
 {
     /// <summary>Creates a folder that only its owner can access, unless it exists.</summary>

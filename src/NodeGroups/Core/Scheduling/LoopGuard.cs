@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
 /// <summary>Supervises background loops and timers: it logs their exceptions, restarts them with backoff, and reports
-/// loops that keep failing. Thread-safe.</summary>
+/// loops that keep failing to the health check. Thread-safe.</summary>
 /// <remarks>Nobody awaits background code, so an exception would silently end a loop, or end the process if a timer
 /// throws it. The usual cause is a brief lack of memory, during which logging fails too, so this class never throws.
 /// The SignalR and cache packages also compile this file, so it uses no other type of the library.</remarks>

@@ -5,8 +5,8 @@ namespace NodeGroups.Runtime;
 /// <remarks>
 /// A dedicated reader thread would cost a thread switch for each call. Instead, a poster that finds the mailbox idle
 /// becomes the reader (as in flat combining). After <see cref="Budget"/> items the thread pool takes over, so that no
-/// poster is delayed for long. A poster that expects many more items leaves the reading to the pool, so that they share
-/// one batch.
+/// poster is delayed for long. A poster that expects many more items leaves the reading to the pool, so that the items
+/// share one batch.
 /// <para>A poster must hold no <see cref="LoopLock"/>. A violation is recorded, which fails the tests, and the pool
 /// does the reading.</para>
 /// </remarks>

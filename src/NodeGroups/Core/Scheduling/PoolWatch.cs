@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Prevents thread pool starvation by adding threads while handlers block. The loops, sockets and timers of
-/// all nodes run on the pool, so starvation would stop their probes. Thread-safe.</summary>
+/// <summary>Counters thread pool starvation by adding threads while handlers or subscription readers block. The loops,
+/// sockets and timers of all nodes run on the pool, so starvation would stop the nodes' probes. Thread-safe.</summary>
 /// <remarks>
 /// By itself, the pool adds only one or two threads a second, and hardly any while the processors are busy. So while
 /// handlers run, a dedicated thread checks whether work waits in the pool, and if so queues an empty item. If that item

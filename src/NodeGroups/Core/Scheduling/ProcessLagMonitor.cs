@@ -5,8 +5,8 @@ namespace NodeGroups.Runtime;
 /// <summary>Measures how late this process runs its timers and thread pool work, so that a node does not blame its
 /// peers for its own lag. Thread-safe.</summary>
 /// <remarks>Network replies wait in the pool's queue, which timers bypass. So in a starved process, timeouts expire on
-/// time while the replies are still queued. To detect this, existing timers report how late they fired, and a marker
-/// item then measures the wait in the queue. An idle process needs no extra wake-ups for this.</remarks>
+/// time while the replies are still queued. To detect this, existing timers report how late they fired, and an empty
+/// work item then measures the wait in the queue. An idle process needs no extra wake-ups for this.</remarks>
 internal sealed class ProcessLagMonitor(Platform platform) : IThreadPoolWorkItem
 {
     /// <summary>Shorter delays are normal, because of garbage collection or the coarse timers of Windows.</summary>

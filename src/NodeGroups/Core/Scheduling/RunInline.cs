@@ -2,8 +2,9 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Transport;
 
-/// <summary>An awaitable that runs a work item on the current thread while a task is awaited. The awaiting code always
-/// continues on another pool thread, even if the task has completed, so the item may block.</summary>
+/// <summary>An awaitable that runs a work item on the current thread while a task is awaited. A connection uses it to
+/// process received frames while another thread continues reading. The awaiting code always continues on another pool
+/// thread, even if the task has completed, so the item may block.</summary>
 internal readonly struct RunInline<T>(IThreadPoolWorkItem work, ValueTask<T> awaited) : ICriticalNotifyCompletion
 {
     private readonly ConfiguredValueTaskAwaitable<T>.ConfiguredValueTaskAwaiter _awaiter = awaited.ConfigureAwait(false).GetAwaiter();

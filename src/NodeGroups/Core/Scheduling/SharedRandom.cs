@@ -2,7 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>A node's seeded random number generator for code that runs outside its loop. Thread-safe.</summary>
+/// <summary>A node's seeded random number generator for code outside the protocol's state machine.
+/// Thread-safe.</summary>
 /// <param name="seed">The seed of the node, which gives this generator a sequence of its own.</param>
 internal sealed class SharedRandom(ulong seed)
 {

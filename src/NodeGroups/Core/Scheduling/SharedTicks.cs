@@ -4,7 +4,8 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Runs the periodic checks of all nodes in this process on one timer per period, because separate timers
 /// would each wake threads. Thread-safe.</summary>
-/// <remarks>Checks run one after another, so each must be short.</remarks>
+/// <remarks>Checks run one after another, so each must be short. A node with a custom or simulated clock gets its own
+/// timers.</remarks>
 internal sealed class SharedTicks
 {
     private static readonly ConcurrentDictionary<TimeSpan, SharedTicks> s_byPeriod = new();

@@ -4,15 +4,15 @@ using NodeGroups.Transport;
 namespace NodeGroups.Runtime;
 
 /// <summary>Runs user code, such as handlers and the continuations of calls, on the thread pool. Many short items share
-/// one worker, which saves thread switches. Thread-safe.</summary>
+/// one worker (a thread pool work item), which saves thread switches. Thread-safe.</summary>
 /// <remarks>
-/// A worker runs items until none is left or its <see cref="Budget"/> is spent. If an item blocks or computes for long,
-/// <see cref="BlockedWorkerDetector"/> requests another worker after about two milliseconds. While items wait, each new
-/// worker then requests the next worker before it runs an item. If handlers hold all pool threads,
+/// A worker runs items until none is left or it has run <see cref="Budget"/> items. If an item blocks or computes for
+/// long, <see cref="BlockedWorkerDetector"/> requests another worker after about two milliseconds. While items wait,
+/// each new worker then requests the next worker before it runs an item. If handlers hold all pool threads,
 /// <see cref="PoolWatch"/> adds more.
-/// <para>Items may defer their commands to the node's loop (see <see cref="CanDeferCommands"/>), so that the commands
-/// share one batch and one socket write. A worker flushes deferred commands when it starts and ends, and between items
-/// if they are old.</para>
+/// <para>The commands that items post to the node's loop, such as replies, may be deferred (see
+/// <see cref="CanDeferCommands"/>), so that they share one batch and one socket write. A worker flushes deferred
+/// commands when it starts and ends, and between items if the commands are old.</para>
 /// </remarks>
 internal sealed class WorkQueue<T> : IThreadPoolWorkItem
 {

@@ -4,8 +4,8 @@ namespace NodeGroups;
 
 /// <summary>The seed source for a <see cref="SeedFolder"/>. It refreshes this node's file, and lists the nodes whose
 /// files are recent. Thread-safe.</summary>
-/// <remarks>A node writes before it reads, so if two nodes start together, at least one sees the other. Ages are
-/// measured against the node's own file, so clock skew between machines does not matter.</remarks>
+/// <remarks>A node writes its file before it reads the folder, so if two nodes start together, at least one sees the
+/// other. Ages are measured against the node's own file, so clock skew between machines does not matter.</remarks>
 internal sealed class SeedFolderEntry(SeedFolder folder, NodeAddress self, TimeSpan interval) : ISeedSource
 {
     /// <summary>The number of writes that a node may miss before its file is ignored.</summary>

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>An entry of <see cref="EarlyRumors"/>, which keeps messages until their topic has a subscription. It stores
-/// one rumor and the small consecutive rumors that directly followed it. Not thread-safe.</summary>
+/// <summary>Stores one rumor and the small rumors of the same origin that directly followed it, while their topic has
+/// no subscription yet. It is an entry of <see cref="EarlyRumors"/>. Not thread-safe.</summary>
 /// <remarks>The following rumors share a pooled array. Separate objects would survive garbage collections, and make an
 /// unread stream cost more than a stream that is read.</remarks>
 /// <param name="first">The first rumor.</param>

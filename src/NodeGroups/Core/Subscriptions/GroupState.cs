@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Holds a group's latest view, its watchers and its options, for code outside the node's loop.
-/// Thread-safe.</summary>
+/// <summary>Holds a group's latest view, the readers that watch the view, and the group's options, for code outside the
+/// node's loop. Thread-safe.</summary>
 internal sealed class GroupState(GroupName name, GroupOptions options)
 {
     private readonly LoopLock _lock = new();

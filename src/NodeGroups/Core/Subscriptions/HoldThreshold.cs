@@ -3,10 +3,10 @@ namespace NodeGroups.Runtime;
 /// <summary>The fill level, as a fraction of a subscription's buffer limits, at which the subscription holds (pauses)
 /// publishers.</summary>
 /// <remarks>After a burst, thousands of messages are still in flight when a hold starts, and a slow reader can need
-/// minutes to get back to the default of 75%. So during a long hold, the threshold rises to the current fill level, and
-/// then falls by half of what is read. For example, if the buffer drains from 200% to 180%, the threshold falls to
-/// 190%. Publishers thus continue at half the reader's rate. Only one thread at a time may call
-/// <see cref="Follow"/>.</remarks>
+/// minutes to get back to the default of 75%. So during a long hold, if the buffer could take another burst, the
+/// threshold rises to the current fill level, and then falls by half of what is read. For example, if the buffer drains
+/// from 200% to 180%, the threshold falls to 190%. Publishers thus continue at half the reader's rate. Only one thread
+/// at a time may call <see cref="Follow"/>.</remarks>
 internal sealed class HoldThreshold
 {
     public const double DefaultLevel = 0.75;

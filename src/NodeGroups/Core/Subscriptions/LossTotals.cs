@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Counts the messages that a subscription has missed, and wakes the readers of its loss reports.
 /// Thread-safe.</summary>
-/// <remarks>A watcher remembers the totals that it last saw, so nothing is queued for it.</remarks>
+/// <remarks>Each reader remembers the totals that it last saw, so no reports are queued.</remarks>
 internal sealed class LossTotals
 {
     private readonly Lock _lock = new();

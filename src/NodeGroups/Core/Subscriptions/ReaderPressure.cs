@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Connects a group's subscriptions to flow control. It notifies the state machine whether any reader has
-/// fallen behind, and when such a reader last advanced. Thread-safe.</summary>
+/// <summary>Notifies flow control whether the reader of any of this node's subscriptions in a group has fallen behind,
+/// and when such a reader last advanced, so that publishers can be paused. Thread-safe.</summary>
 /// <remarks>It references the group's state, so that it covers subscriptions from before and after the node left the
 /// group. A timer polls the slow subscriptions, so that reading a message needs no clock access or post to the
 /// loop.</remarks>

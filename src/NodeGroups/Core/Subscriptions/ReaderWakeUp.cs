@@ -2,10 +2,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Wakes the readers that wait on an empty subscription buffer when a message arrives. Not
-/// thread-safe.</summary>
+/// <summary>Wakes the readers that wait on an empty subscription buffer when a message arrives or the subscription
+/// ends. Not thread-safe.</summary>
 /// <remarks>The first reader may run on the thread that received the message, once that thread is free. Further readers
-/// get their own threads, because the first may block.</remarks>
+/// are queued to the thread pool, because the first may block.</remarks>
 /// <param name="buffer">The buffer that they read.</param>
 /// <param name="readers">Detects whether the first reader blocks; null if detection is off.</param>
 internal sealed class ReaderWakeUp(RumorBuffer buffer, WokenReaders? readers) : IThreadPoolWorkItem

@@ -2,9 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Remembers the message losses and loss warnings of the last retention time. A topic's first subscription
-/// receives messages that arrived before it existed, so it must also learn of the gaps between them. Not
-/// thread-safe.</summary>
+/// <summary>Remembers, for the retention time, which messages were lost and in which groups more may be missing. A
+/// topic's first subscription receives messages that arrived before the subscription existed, so it must also learn of
+/// the gaps between those messages. Not thread-safe.</summary>
 internal sealed class RecentLosses(GossipSettings settings, TimeProvider timeProvider)
 {
     /// <summary>The maximum number of losses. An evicted loss becomes a warning for its group.</summary>

@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The queue of entries in one subscription's <see cref="RumorBuffer"/>, stored as a section of a shared
-/// linked list. The buffer's lock guards it.</summary>
+/// <summary>The queue of unread messages and message batches (runs) in one subscription's <see cref="RumorBuffer"/>,
+/// stored as a section of a shared linked list. The buffer's lock guards it.</summary>
 /// <remarks>All subscriptions of a topic receive the same runs in the same order, so their queues share the links. A
 /// waiting message thus takes its memory once, however many subscriptions have yet to read it.</remarks>
 internal sealed class RunQueue

@@ -2,9 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Tracks the nodes that may still send messages: all members, including draining members, and nodes that have
-/// left but are still connected. Channels and the distributed cache use this view. The node's loop writes it, and any
-/// thread may read it.</summary>
+/// <summary>Tracks the nodes that may still send messages: all members, including those that are shutting down, and
+/// nodes that have left but are still connected. Channels and the distributed cache use this wider view. The node's
+/// loop writes it, and any thread may read it.</summary>
 internal sealed class RunningNodes
 {
     private readonly GroupState _state = new(GroupName.All, new GroupOptions());

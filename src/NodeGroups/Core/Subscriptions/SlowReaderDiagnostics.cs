@@ -3,8 +3,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Logs warnings that name the topics whose readers do not keep up, because the node's metrics do not
-/// distinguish topics. Thread-safe.</summary>
+/// <summary>Logs warnings that name the topics whose subscription readers on this node fall behind or block threads,
+/// because the node's metrics do not distinguish topics. Thread-safe.</summary>
 internal sealed class SlowReaderDiagnostics(ILogger logger, TimeProvider time)
 {
     private readonly RateLimit _blocking = new(time, limit: 1, TimeSpan.FromSeconds(10));

@@ -1,6 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The running transfers of large payloads in a group, and their watchers. Thread-safe.</summary>
+/// <summary>Tracks the progress of this node's large-message transfers in a group, and passes it to the readers that
+/// watch it. Thread-safe.</summary>
 internal sealed class TransferTable
 {
     private readonly LoopLock _lock = new();

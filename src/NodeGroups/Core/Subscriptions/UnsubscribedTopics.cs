@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Remembers the topics whose last subscription on this node has ended, so that their messages are not kept
-/// for a future subscription. Not thread-safe.</summary>
+/// <summary>Remembers the topics whose last subscription on this node has ended, so that <see cref="EarlyRumors"/> does
+/// not keep their messages for a future subscription. Subscriber callbacks do not count as subscriptions. Not
+/// thread-safe.</summary>
 /// <remarks>An application may use one topic per request or session, so a topic expires after the retention time
 /// without rumors. The limit on retained rumors also limits the number of topics.</remarks>
 internal sealed class UnsubscribedTopics(GossipSettings settings, TimeProvider timeProvider)

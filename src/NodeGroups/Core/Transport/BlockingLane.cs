@@ -1,7 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>A <see cref="SendLane"/> with back-pressure: senders wait while the lane is full, and are served in FIFO
-/// order. The owner's lock guards it.</summary>
+/// <summary>A queue of outgoing frames (<see cref="SendLane"/>) with back-pressure: senders wait while it is full, and
+/// are served in FIFO order. The owner's lock guards it.</summary>
 internal sealed class BlockingLane(int limit)
 {
     private readonly SendLane _frames = new(limit);

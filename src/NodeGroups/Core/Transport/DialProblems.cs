@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Provides the reason why an address could not be reached, for error messages. Thread-safe.</summary>
+/// <summary>Provides the reason why an address could not be reached, for errors and logs. Thread-safe.</summary>
 /// <remarks>The library's transports know the reason. For a custom transport, it is inferred from signals and
 /// exceptions.</remarks>
 internal sealed class DialProblems(ITransport transport)

@@ -1,7 +1,7 @@
 namespace NodeGroups.Transport;
 
 /// <summary>Waits at shutdown until a transport has sent its queued frames. The wait ends early if sending makes no
-/// progress.</summary>
+/// progress or takes too long.</summary>
 internal static class FlushWait
 {
     /// <summary>The time without progress after which the wait ends.</summary>

@@ -5,8 +5,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>An item of a transport's <see cref="Inbox"/>: consecutive frames from one peer, or one signal about that
-/// peer.</summary>
+/// <summary>An item of a transport's <see cref="Inbox"/>: consecutive frames from one peer, or one signal about its
+/// connection.</summary>
 /// <param name="From">The peer.</param>
 /// <param name="Frames">The frames, one after the other.</param>
 /// <param name="Count">The number of frames.</param>

@@ -1,6 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Limits the total memory that partly received frames hold across all connections.</summary>
+/// <summary>Chooses which connections to abort when partly received frames together hold too much memory. Recently
+/// started frames are spared.</summary>
 internal static class PartialFrames
 {
     /// <summary>Chooses the frames to abandon, oldest first, until the rest are within the limit.</summary>

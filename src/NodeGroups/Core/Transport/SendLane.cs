@@ -2,8 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Transport;
 
-/// <summary>A size-limited FIFO queue of outgoing frames, which are copied into pooled chunks. Chunks grow during a
-/// burst, and an idle lane holds none.</summary>
+/// <summary>A size-limited FIFO queue of outgoing frames, which is one lane of a peer's <see cref="SendQueue"/>. Frames
+/// are copied into pooled arrays (chunks). Chunks grow during a burst, and an idle lane holds none.</summary>
 /// <param name="limit">The number of bytes that may wait.</param>
 internal sealed class SendLane(int limit)
 {

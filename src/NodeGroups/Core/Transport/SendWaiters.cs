@@ -1,7 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>A FIFO queue of the senders that wait for space in a <see cref="SendLane"/>. The owner's lock guards
-/// it.</summary>
+/// <summary>A FIFO queue of the senders that wait for space in a full queue of outgoing frames
+/// (<see cref="SendLane"/>). The owner's lock guards it.</summary>
 internal sealed class SendWaiters
 {
     private const int FewWaiters = 16;

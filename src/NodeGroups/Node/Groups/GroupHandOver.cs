@@ -4,8 +4,9 @@ using NodeGroups.Values;
 
 namespace NodeGroups;
 
-/// <summary>Waits, before this node leaves a group, until other members have received its messages and shared values.
-/// Afterwards, its large payloads can no longer be fetched, and a busy group soon evicts its small messages.</summary>
+/// <summary>Waits for a limited time, before this node leaves a group, until other members have received the node's
+/// messages and shared values. After the node has left, its large messages cannot be fetched from it, and a busy group
+/// soon evicts its small messages.</summary>
 internal static class GroupHandOver
 {
     /// <summary>Waits, and logs what was not received in time.</summary>

@@ -1,7 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>The sequence numbers in a connection's handshake. If two nodes have two connections, these numbers let both
-/// ends keep the same connection.</summary>
+/// <summary>The numbers by which a handshake identifies and orders dials (connection attempts). If two nodes have two
+/// connections, these numbers let both ends keep the same connection.</summary>
 /// <param name="Dial">The dialler's counter of its dials; 0 if unknown. It starts at random, so that two processes use
 /// different numbers.</param>
 /// <param name="Seen">The number of the listener's last dial that the dialler had accepted.</param>

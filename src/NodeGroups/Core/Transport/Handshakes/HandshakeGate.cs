@@ -3,12 +3,12 @@ using System.Net;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Limits the concurrent handshakes of incoming connections, in total and per remote host. The local machine
-/// has no per-host limit. Thread-safe.</summary>
+/// <summary>Limits the concurrent handshakes of incoming connections, in total and per remote host, and each host's
+/// rate. The local machine has no per-host limit. Thread-safe.</summary>
 /// <remarks>
-/// Silent connections from a few hosts must not lock out other nodes. So when all slots are taken, a new connection
-/// displaces the oldest handshake of the host with the most slots, if that host has at least two more than the new
-/// connection's host.
+/// Connections from a few hosts that send nothing must not lock out other nodes. So when all slots are taken, a new
+/// connection displaces the oldest handshake of the host with the most slots, if that host has at least two more than
+/// the new connection's host.
 /// <para>A host without a slot may also displace that handshake once it is a second old. Younger handshakes are spared,
 /// because many nodes may start at the same time.</para>
 /// </remarks>

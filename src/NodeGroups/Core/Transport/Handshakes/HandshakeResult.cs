@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The result of a handshake.</summary>
+/// <summary>What a successful handshake has established about the other node and the connection.</summary>
 /// <param name="Peer">The node at the other end.</param>
 /// <param name="Numbers">The numbers that identify this connection.</param>
 /// <param name="IsProven">Whether a dial has shown that the node answers at the address it advertises.</param>

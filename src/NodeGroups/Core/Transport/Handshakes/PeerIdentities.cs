@@ -4,7 +4,8 @@ namespace NodeGroups.Transport;
 
 /// <summary>Remembers the certificate identity with which each node id has connected, so that another node cannot
 /// impersonate that id. Thread-safe.</summary>
-/// <remarks>Ids are random and never reused, so the oldest entries can be forgotten.</remarks>
+/// <remarks>Ids are random and never reused, so the oldest entries can be forgotten. The key ID of each node's last
+/// connection is kept too.</remarks>
 internal sealed class PeerIdentities
 {
     private const int Limit = 65_536;

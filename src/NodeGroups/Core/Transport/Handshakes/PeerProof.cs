@@ -51,5 +51,5 @@ internal sealed record PeerProof
         new() { Refusal = new HandshakeException(reason, problem, reply) };
 }
 
-/// <summary>A stream that is ready for the handshake, with the proof of the other end.</summary>
+/// <summary>A stream that is ready for the handshake, with the result of authenticating the other end.</summary>
 internal readonly record struct UpgradedStream(Stream Stream, PeerProof Proof);

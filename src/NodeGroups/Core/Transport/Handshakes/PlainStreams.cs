@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Provides unencrypted streams for the connections of a node.</summary>
+/// <summary>Provides unencrypted streams for TCP connections without TLS.</summary>
 internal sealed class PlainStreams : IStreamUpgrade
 {
     public static PlainStreams Instance { get; } = new();

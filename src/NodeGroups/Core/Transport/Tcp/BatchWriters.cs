@@ -1,7 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Defers the start of connection writers until the node's loop ends its batch, so that the batch's frames
-/// share writes. Only the node's loop may use it.</summary>
+/// <summary>Defers writing to TCP connections until the node's loop ends its batch of inputs, so that the batch's
+/// frames share socket writes. Only the node's loop may use it.</summary>
 /// <remarks>A single frame, or a few small frames, are written on the loop's thread: a thread switch would cost more,
 /// and the socket never blocks. Larger batches are written on the thread pool.</remarks>
 internal sealed class BatchWriters

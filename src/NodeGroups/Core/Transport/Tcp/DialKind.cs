@@ -1,6 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>Classifies a dial, which determines the <see cref="DialSlots"/> that it may use.</summary>
+/// <summary>Classifies a dial (an outgoing connection attempt), to choose its concurrency limit in
+/// <see cref="DialSlots"/>.</summary>
 internal enum DialKind
 {
     /// <summary>Only membership frames, such as probes and updates, wait for the dial.</summary>

@@ -2,8 +2,8 @@ namespace NodeGroups.Transport;
 
 /// <summary>Throttles the log entries of a repeated failure with exponential backoff. The owner's lock guards
 /// it.</summary>
-/// <remarks>The first failure is logged. Further entries are due after 3, 6, 12, 24 seconds and so on, but at most an
-/// hour apart.</remarks>
+/// <remarks>The first failure is logged. Further entries are due 3, 6, 12, 24 seconds and so on after the first, but at
+/// most an hour apart.</remarks>
 internal sealed class FailureLogThrottle
 {
     private const long ShortestMilliseconds = 3000;

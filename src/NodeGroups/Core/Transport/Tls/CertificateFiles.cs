@@ -6,7 +6,8 @@ namespace NodeGroups.Transport;
 /// <summary>A certificate with the file and line from which it was read, for error messages.</summary>
 internal sealed record LocatedCertificate(X509Certificate2 Certificate, string Location);
 
-/// <summary>Reads certificates from PEM files.</summary>
+/// <summary>Reads certificates from PEM files. On Windows, it also puts private keys into the system's key store, where
+/// TLS needs them.</summary>
 internal static class CertificateFiles
 {
     /// <summary>Returns all certificates of a file.</summary>

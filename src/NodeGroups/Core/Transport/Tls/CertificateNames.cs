@@ -4,7 +4,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Reads and compares the names in a certificate: its common name, DNS names and URIs.</summary>
+/// <summary>Reads and compares the names in a certificate: its common name, DNS names and URIs. It derives a member's
+/// identity and node ID from them.</summary>
 internal static class CertificateNames
 {
     private const string NodePrefix = "urn:nodegroups:node:";

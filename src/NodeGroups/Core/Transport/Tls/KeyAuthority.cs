@@ -8,8 +8,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The certificate authority that is derived from a cluster key. Every node derives the same authority, so
-/// each can issue its own TLS certificate, which all others accept.</summary>
+/// <summary>The certificate authority that is derived from a cluster key. Every node with the same key and cluster ID
+/// derives the same authority, so each can issue its own TLS certificate, which all others accept.</summary>
 internal sealed class KeyAuthority : IDisposable
 {
     private const string NamePrefix = "nodegroups ";

@@ -2,7 +2,8 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Checks that a node's peers, which still use the old files, would accept its renewed certificate.</summary>
+/// <summary>Checks that peers would accept this node's renewed certificate before the node uses it. It assumes that
+/// they trust what this node's current credentials trust.</summary>
 internal static class RenewalCheck
 {
     /// <summary>Returns why peers would refuse the new certificate; null if they would accept it.</summary>

@@ -6,10 +6,11 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace NodeGroups.Transport;
 
-/// <summary>Encrypts connections with mutual TLS and authenticates the peer.</summary>
+/// <summary>Encrypts connections with mutual TLS and authenticates the peer. Peers without TLS are refused unless the
+/// options allow them.</summary>
 /// <remarks>
 /// Both sides finish the TLS handshake even if a certificate is rejected, so that the peer can receive the reason. No
-/// frame is read before the proof is checked.
+/// frame is read before the peer's certificate is accepted.
 /// <para>All nodes allow TLS 1.2, because macOS supports nothing newer as a server. Session resumption is disabled: it
 /// saves little, and would admit peers whose key has been removed.</para>
 /// </remarks>
