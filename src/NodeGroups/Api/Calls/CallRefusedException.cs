@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Thrown by the library's own handlers to end a call with a particular result.</summary>
+/// <summary>Thrown by the library's own handlers to fail a call with a particular <c>CallResult</c>.</summary>
 /// <remarks>The caller gets only the message. An inner exception is for this node's log.</remarks>
 internal sealed class CallRefusedException(CallResult result, string message, Exception? inner = null)
     : Exception(message, inner)

@@ -1,6 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>Names of methods that only the library may use.</summary>
+/// <summary>The prefix <c>nodegroups.</c>, which is reserved for the names of the library's own methods, tags and
+/// maps.</summary>
 internal static class ReservedNames
 {
     public const string Prefix = "nodegroups.";

@@ -6,7 +6,7 @@ using NodeGroups.Transport;
 namespace NodeGroups;
 
 /// <summary>Parses setting values, such as numbers, times and addresses. Applications and stand-alone hosts both use
-/// it, so configuration, environment variables and arguments accept the same formats.</summary>
+/// it, for configuration, environment variables and arguments alike.</summary>
 internal static class SettingText
 {
     /// <summary>Reads a setting. An empty value is ignored, so an empty environment variable can unset a value from a

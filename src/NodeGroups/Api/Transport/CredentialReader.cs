@@ -4,16 +4,16 @@ using System.Text;
 
 namespace NodeGroups.Transport;
 
-/// <summary>The content of a node's certificate, private key and authority files, one character for each
-/// byte.</summary>
+/// <summary>The content of a node's certificate, private key and authority files, as Latin-1 strings (one character for
+/// each byte).</summary>
 internal sealed record CertificateContent(string Certificate, string Key, string Authority)
 {
     /// <summary>Omits the content, which includes a private key.</summary>
     public override string ToString() => nameof(CertificateContent);
 }
 
-/// <summary>Reads cluster key files and certificate files. Each file is read once per load, so the content that is
-/// validated is the content that is used.</summary>
+/// <summary>Reads cluster key files and certificate files. Callers validate and use the returned content, because a
+/// file could change between two reads.</summary>
 internal static class CredentialReader
 {
     /// <summary>Caches the content of pipes, such as <c>&lt;(vault read ...)</c>, which can be read only once. A node

@@ -1,7 +1,7 @@
 namespace NodeGroups.Transport;
 
-/// <summary>A transport that can buffer the frames that the node's loop sends during one batch, and write them
-/// together.</summary>
+/// <summary>A transport that can buffer the frames that the node's event loop sends while it processes one batch of
+/// events, and write them together.</summary>
 internal interface IBatchTransport : ITransport
 {
     /// <summary>Sends like <see cref="ITransport.SendAsync"/>, at the end of the batch at the latest. There is one

@@ -3,7 +3,8 @@ namespace NodeGroups.Transport;
 /// <summary>Where a node's keys or certificates come from. Its <c>ToString</c> reveals no secret.</summary>
 internal abstract record SecuritySource;
 
-/// <summary>Cluster keys that were given directly. The node presents the first key and accepts all of them.</summary>
+/// <summary>Cluster keys that were given directly. The node authenticates itself with the first key, and accepts peers
+/// with any of the keys.</summary>
 internal sealed record KeySource(IReadOnlyList<ClusterKey> Keys) : SecuritySource
 {
     public bool Equals(KeySource? other) =>
@@ -16,13 +17,14 @@ internal sealed record KeySource(IReadOnlyList<ClusterKey> Keys) : SecuritySourc
     private static string Format(ClusterKey key) => ClusterKey.Format(key.Secret);
 }
 
-/// <summary>A file of cluster keys, one per line.</summary>
+/// <summary>The path of a file of cluster keys.</summary>
 internal sealed record KeyFileSource(string Path) : SecuritySource
 {
     public override string ToString() => $"key file {Path}";
 }
 
-/// <summary>PEM files: the node's certificate, its private key, and the authorities of peers.</summary>
+/// <summary>The paths of the PEM files with the node's certificate, its private key, and the certificate authorities
+/// that it trusts.</summary>
 internal sealed record CertificateSource(string Certificate, string Key, string Authority) : SecuritySource
 {
     public override string ToString() => $"certificate {Certificate}";

@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Serves a tool's request to show or clear a distributed cache, by calling each member that has the
-/// cache.</summary>
+/// <summary>Serves the request of a tool, such as the CLI, to show or clear a distributed cache, by calling each member
+/// that has the cache.</summary>
 internal sealed class CacheSurveyor
 {
     /// <summary>The timeout is shorter than a tool's default timeout.</summary>

@@ -40,7 +40,8 @@ internal sealed record CacheSize(
 /// <param name="After">The last <see cref="RemovedEntries.Next"/>; 0 at first.</param>
 internal sealed record RemovalRequest(string Prefix, long After);
 
-/// <summary>The result of one batch of removals from a distributed cache.</summary>
+/// <summary>The result of one batch of removals while a tool clears a distributed cache.</summary>
 /// <param name="Count">The number of removed entries that had not expired.</param>
-/// <param name="Next">The position in the instance's log after which to continue; null at its end.</param>
+/// <param name="Next">The position in the instance's log of cache changes after which to continue; null at its
+/// end.</param>
 internal sealed record RemovedEntries(int Count, long? Next);

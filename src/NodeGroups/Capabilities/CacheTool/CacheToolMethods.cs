@@ -2,9 +2,9 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The RPC methods by which tools show and clear a distributed cache. Every node serves <see cref="Survey"/>
-/// and <see cref="Clear"/>, even without a cache. The cache instances of <c>NodeGroups.AspNetCore</c> serve the other
-/// methods.</summary>
+/// <summary>The RPC methods by which tools, such as the CLI, show and clear a distributed cache. Every node serves
+/// <see cref="Survey"/> and <see cref="Clear"/>, even without a cache. The cache instances of
+/// <c>NodeGroups.AspNetCore</c> serve the other methods.</summary>
 internal static class CacheToolMethods
 {
     public static RpcMethod<CacheQuery, CacheSurvey> Survey { get; } = RpcMethod.Create(

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace NodeGroups;
 
-/// <summary>Writes and reads the argument of a remote callback: a JSON array of the callback's secret and the
-/// application's value.</summary>
+/// <summary>Writes and reads the argument of a remote callback: a JSON array of the secret that identifies the
+/// callback, and the application's value.</summary>
 internal static class CallbackPayload
 {
     /// <summary>The number of leading bytes that must contain the whole secret, even if it is escaped.</summary>

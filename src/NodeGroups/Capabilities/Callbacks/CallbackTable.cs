@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
-/// <summary>Stores a node's remote callbacks by their secrets. It also remembers whether the last
+/// <summary>Stores a node's remote callbacks by the secrets that identify them. It also remembers whether the last
 /// <paramref name="limit"/> removed callbacks expired or were revoked, so that late callers get the reason.
 /// Thread-safe.</summary>
 internal sealed class CallbackTable(int limit)

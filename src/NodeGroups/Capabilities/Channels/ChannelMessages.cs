@@ -30,7 +30,8 @@ internal enum ChannelReplyStatus
     Closed = 3,
 }
 
-/// <summary>A greeting, batch or goodbye that one end of a channel's link sends to the other end.</summary>
+/// <summary>A request from one node's end of a channel (a <see cref="ChannelLink"/>) to another's: a greeting that asks
+/// for the other end's state, a batch of messages, or a goodbye when the channel closes.</summary>
 /// <remarks>Each end has a <em>token</em>, an epoch number that is greater than the tokens of the node's earlier links.
 /// It lets the other end detect a reopened channel, an abandoned link, and stale requests.</remarks>
 /// <param name="Channel">The channel's name.</param>
@@ -38,7 +39,7 @@ internal enum ChannelReplyStatus
 /// <param name="SenderToken">The token of the sender's end.</param>
 /// <param name="ReceiverToken">The token of the receiver's end; 0 if the sender does not know it.</param>
 /// <param name="Sequence">The number of a batch on its link, from 0.</param>
-/// <param name="Body">The parts of a batch, or the name in a greeting.</param>
+/// <param name="Body">The parts of a batch, or the sender's name in a greeting.</param>
 internal sealed record ChannelRequest(
     string Channel,
     ChannelRequestKind Kind,
@@ -52,10 +53,12 @@ internal sealed record ChannelRequest(
 
 /// <summary>The reply to a <see cref="ChannelRequest"/>, which acknowledges the batches received so far.</summary>
 /// <param name="Status">The status.</param>
-/// <param name="Token">The token of the replying end; 0 if it has no link.</param>
+/// <param name="Token">The epoch number of the replying end; 0 if it has no link.</param>
 /// <param name="Expected">The number of the next expected batch.</param>
-/// <param name="Progress">The number of parts read, which shows that a slow receiver is not stuck.</param>
-/// <param name="NewMembers">After a greeting, the members whose links are new; otherwise null.</param>
+/// <param name="Progress">The number of messages and fragments read, which shows that a slow receiver is not
+/// stuck.</param>
+/// <param name="NewMembers">For a greeting (a request for the state), the channel's newest members; otherwise
+/// null.</param>
 internal sealed record ChannelReply(
     ChannelReplyStatus Status, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null)
 {

@@ -4,18 +4,19 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Channels;
 
-/// <summary>The links of a channel at one moment. Immutable.</summary>
+/// <summary>A channel's <see cref="ChannelLink"/> to each other node, and its members and recipients, at one moment.
+/// Immutable.</summary>
 internal sealed record LinkSnapshot(
     IReadOnlyDictionary<NodeId, ChannelLink> Links, Member[] Members, Member[] Recipients);
 
-/// <summary>Decides which nodes a channel has links to, and which of those nodes are members of the channel.
-/// Thread-safe.</summary>
-/// <remarks>A link starts when a node comes into view or greets this node. It ends when the node lacks the channel, has
-/// left, has been replaced at its address, or has been out of view for a minute.</remarks>
+/// <summary>Decides to which other nodes a channel keeps a <see cref="ChannelLink"/>, and which of them are members of
+/// the channel, that is, are present and have opened it. Thread-safe.</summary>
+/// <remarks>A link starts when the other node comes into view or contacts this channel. It ends when that node lacks
+/// the channel, has left, has been replaced at its address, or has been out of view for a minute.</remarks>
 /// <param name="context">The node.</param>
 /// <param name="options">The channel's options.</param>
 /// <param name="diagnostics">The channel's receiver and log.</param>
-/// <param name="nextToken">Returns the token for a new link.</param>
+/// <param name="nextToken">Returns the epoch number for a new link.</param>
 internal sealed class ChannelRoster(
     NodeContext context, NodeChannelOptions options, ChannelDiagnostics diagnostics, Func<ulong> nextToken) : ILinkOwner
 {

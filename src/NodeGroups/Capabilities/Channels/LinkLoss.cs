@@ -1,6 +1,6 @@
 namespace NodeGroups.Channels;
 
-/// <summary>Why the other end of a channel's link will not reply.</summary>
+/// <summary>How a channel has lost another node, which decides how the application's receiver is notified.</summary>
 internal enum LinkLoss
 {
     None,

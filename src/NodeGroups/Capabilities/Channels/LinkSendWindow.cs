@@ -2,8 +2,9 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Channels;
 
-/// <summary>The send window of a channel's link. It tracks the calls in flight, and decides whether another batch may
-/// be pipelined behind them. Only the link's loop may use it.</summary>
+/// <summary>The send window of a channel to one member. It tracks the calls in flight, and decides whether another
+/// batch of messages may be sent before their replies arrive (pipelining). Only the loop of its
+/// <see cref="ChannelLink"/> may use it.</summary>
 internal sealed class LinkSendWindow(TimeProvider time)
 {
     /// <summary>One partly filled batch may be pipelined per this much round-trip time, so two at 8 ms. On a short
@@ -91,7 +92,7 @@ internal sealed class LinkSendWindow(TimeProvider time)
 }
 
 /// <summary>Identifies a channel batch that may be sent before the earlier batches are acknowledged.</summary>
-/// <param name="ReceiverToken">The end to which the earlier batches were sent.</param>
+/// <param name="ReceiverToken">The epoch number of the receiver to which the earlier batches were sent.</param>
 /// <param name="Sequence">Its number.</param>
 /// <param name="MustBeFull">Whether the batch may be sent only when it is full.</param>
 internal readonly record struct PipelinedBatch(ulong ReceiverToken, ulong Sequence, bool MustBeFull);

@@ -1,9 +1,10 @@
 namespace NodeGroups.Owners;
 
-/// <summary>Checks every second that enough members of a group reply, so that an isolated node stops its
-/// jobs.</summary>
-/// <remarks>The view alone reacts too slowly. A node that was paused, or whose probes fail, suspects its own health
-/// first. It can keep the other members in view for a minute while they take over its keys.</remarks>
+/// <summary>Checks every second that enough members of a group reply, so that an isolated node stops its jobs. It runs
+/// only for jobs that require more than one member.</summary>
+/// <remarks>The view alone reacts too slowly. A node that was paused, or whose probes fail, doubts its own health
+/// before it declares others dead. So it can keep the other members in view for a minute while they take over its
+/// keys.</remarks>
 /// <param name="self">This node.</param>
 /// <param name="group">The group.</param>
 /// <param name="peers">The other members.</param>

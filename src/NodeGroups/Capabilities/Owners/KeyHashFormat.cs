@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Owners;
 
-/// <summary>The wire format of the 64-bit key hashes that job owners exchange. Readers ignore trailing bytes, so that
-/// later versions can add fields.</summary>
+/// <summary>The wire format of the lists of 64-bit numbers that job owners exchange: the hashes of job keys, or an
+/// <see cref="OwnerState"/>. Readers ignore trailing bytes, so that later versions can add fields.</summary>
 internal sealed class KeyHashFormat : ValueFormat<ulong[]>
 {
     /// <summary>The most hashes in one message.</summary>

@@ -2,7 +2,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>Makes the new owner of a key wait until no other member runs the key's job. Thread-safe.</summary>
+/// <summary>Makes this node, as the new owner of a key, wait until no other member runs the key's job, or until a
+/// timeout. Thread-safe.</summary>
 /// <remarks>The previous owner is not always known: a joining node has not seen the earlier views, and after several
 /// quick changes, an even earlier owner may still be stopping. So every member in view is polled, with one call for all
 /// waiting keys. Nothing is sent while no key waits.</remarks>

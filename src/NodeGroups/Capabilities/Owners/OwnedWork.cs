@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Owners;
 
-/// <summary>Implements one call of <see cref="OwnerExtensions.RunOwnedAsync"/>. It joins and leaves the group, watches
-/// its view, and starts and stops each key's job as ownership changes.</summary>
+/// <summary>Implements one call of <see cref="OwnerExtensions.RunOwnedAsync"/> or <c>RunOnOneAsync</c>. It joins and
+/// leaves the group, watches its view, and starts and stops each key's job as ownership changes.</summary>
 internal sealed class OwnedWork : IOwnedWork, IDisposable
 {
     private readonly Lock _lock = new();

@@ -1,7 +1,7 @@
 namespace NodeGroups.Owners;
 
-/// <summary>The health of a key owner's jobs. A node that waits outside the group requests it to decide when to
-/// join.</summary>
+/// <summary>A member's report on the health of the jobs that it owns. A node that waits outside the jobs' group (see
+/// <see cref="Standby"/>) uses the report to decide when to join.</summary>
 /// <param name="Probation">How long a new node has to wait. Zero if a join would interrupt no job.</param>
 /// <param name="Failing">The <see cref="OwnedKey.FailingTime"/> if all jobs of the owner keep failing and no member can
 /// take them over; otherwise null. Release 0.1.1752 never reports it.</param>

@@ -3,7 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Waits until every member of a group has newly spawned child nodes in its view.</summary>
+/// <summary>Waits until every member of a group has newly spawned child nodes in its view. If the group is a defined
+/// group, this class adds the children to it.</summary>
 internal static class GroupConfirmation
 {
     private static readonly TimeSpan s_retryInterval = TimeSpan.FromMilliseconds(100);

@@ -2,8 +2,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The RPC methods by which a node forwards calls and messages for a tool, which is not a member and connects
-/// only to this node.</summary>
+/// <summary>The RPC methods by which a node forwards calls and messages for a tool, such as the CLI. A tool is not a
+/// member, and connects only to the forwarding node.</summary>
 internal static class ForwardMethods
 {
     public static RpcMethod<ForwardedCall, ForwardedReply> Call { get; } = RpcMethod.Create(

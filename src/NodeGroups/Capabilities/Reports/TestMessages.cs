@@ -4,8 +4,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Tests gossip by sending a message to all members, which acknowledge it by a direct call.
-/// Thread-safe.</summary>
+/// <summary>Tests gossip by sending a message to all members, which acknowledge it by a direct call. Of more than 200
+/// receivers, only a random sample acknowledges it. Thread-safe.</summary>
 internal sealed class TestMessages(NodeContext context)
 {
     /// <summary>The target number of acknowledgements. In a larger cluster, members acknowledge at random: with 1,000

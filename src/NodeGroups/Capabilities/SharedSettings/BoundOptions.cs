@@ -23,11 +23,12 @@ internal sealed record OptionsFailure(Type Type, string? Name, string Reason, bo
     public override int GetHashCode() => HashCode.Combine(Type, Name, Reason, IsLocal);
 }
 
-/// <summary>Finds and builds all options that are bound to the configuration, in order to validate shared
+/// <summary>Finds and builds the application's options that are bound to the configuration, in order to validate shared
 /// settings.</summary>
 /// <remarks>
-/// A reload validates only options whose monitor already exists. A starting instance has few monitors, so it would
-/// accept a wrong value and fail on first use. This class therefore finds the options in the service registrations.
+/// A reload validates only options whose <c>IOptionsMonitor</c> already exists. A starting instance has few monitors,
+/// so it would accept a wrong value and fail on first use. This class therefore finds the options in the service
+/// registrations.
 /// </remarks>
 internal sealed class BoundOptions(IServiceCollection registrations, IServiceProvider services)
 {

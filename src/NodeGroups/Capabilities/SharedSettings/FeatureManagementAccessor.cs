@@ -7,8 +7,8 @@ using Microsoft.Extensions.Options;
 namespace NodeGroups.Values;
 
 /// <summary>Accesses the application's Microsoft.FeatureManagement by reflection, so that feature flags can be
-/// validated without a dependency on that package. Missing types and members yield null. An instance serves one
-/// validation.</summary>
+/// validated without a dependency on that package. A missing type, property or method yields null. Create one object
+/// per validation.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Optional)]
 [UnconditionalSuppressMessage("Trimming", "IL2055", Justification = Optional)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Optional)]

@@ -4,13 +4,13 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Values;
 
-/// <summary>Gives .NET's own options setup the original <see cref="IOptions{T}"/> implementation, which shared
-/// configuration replaces in the service provider.</summary>
+/// <summary>Shared configuration replaces the registered <see cref="IOptions{T}"/> implementation. This class gives the
+/// original implementation to the code in .NET that depends on it.</summary>
 /// <remarks>
 /// From .NET 11, <c>ValidateOnStart</c> stores options that have an asynchronous validator in .NET's own
-/// implementation, and fails with any other. It resolves that service while the options types of its own assembly are
-/// configured, so this class acts as the service provider then. Registering the original per options type would not
-/// work, because the application can add types after <c>AddSharedConfiguration</c>.
+/// implementation, and fails with any other. .NET resolves that service while it configures its own options types, so
+/// this class acts as the service provider then. Registering the original per options type would not work, because the
+/// application can add types after <c>AddSharedConfiguration</c>.
 /// </remarks>
 /// <param name="registrations">The service registrations.</param>
 /// <param name="services">The application's service provider.</param>

@@ -6,8 +6,9 @@ namespace NodeGroups.Values;
 /// <summary>Applies shared settings to the application's configuration, except those that would break the application.
 /// A key whose write is rejected keeps its previous setting. Only <see cref="Outcome"/> is thread-safe.</summary>
 /// <remarks>
-/// Settings are first validated against the options and feature flags, and then published. If a change listener throws
-/// only with the new settings, they are rolled back and <i>vetoed</i>, which means that they are not tried again.
+/// Settings are first validated against the options and feature flags, and then made visible to the application. If a
+/// change listener throws only with the new settings, those settings are rolled back and <i>vetoed</i>, which means
+/// that they are not tried again.
 /// </remarks>
 internal sealed class SettingApplier(
     SharedSections sections,

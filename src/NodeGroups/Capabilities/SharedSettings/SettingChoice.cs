@@ -1,9 +1,9 @@
 namespace NodeGroups.Values;
 
 /// <summary>Chooses which shared settings apply, so that all instances of an application reach the same result,
-/// regardless of when they started and in which order the writes arrived. An object serves one choice.</summary>
+/// regardless of when they started and in which order the writes arrived. Create one object per choice.</summary>
 /// <param name="applied">The settings that apply so far.</param>
-/// <param name="maps">The source of the fallbacks.</param>
+/// <param name="maps">Has the earlier values that replace rejected writes.</param>
 /// <param name="validation">Validates settings.</param>
 /// <param name="vetoes">The settings that are rejected without validation.</param>
 internal sealed class SettingChoice(

@@ -3,7 +3,7 @@ using System.Collections;
 namespace NodeGroups.Values;
 
 /// <summary>A read-only dictionary of the shared settings, which serves as the configuration provider's <c>Data</c>. A
-/// validating thread sees the candidate settings, and other threads see the published settings.</summary>
+/// validating thread sees the candidate settings, and other threads see the settings that are in effect.</summary>
 /// <param name="current">Returns the settings for the calling thread.</param>
 /// <param name="onRead">Receives each path that is looked up.</param>
 internal sealed class SettingDataView(Func<IDictionary<string, string?>> current, Action<string> onRead)

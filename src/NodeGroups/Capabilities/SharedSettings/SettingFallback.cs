@@ -10,10 +10,11 @@ namespace NodeGroups.Values;
 /// key is hashed and nothing is added to its value.
 /// </remarks>
 /// <param name="KeyHash">The <see cref="EntryKey.Hash"/> of the setting.</param>
-/// <param name="RefusedStamp">The stamp of the refused write.</param>
-/// <param name="KeptStamp">The stamp of the earlier write; 0 if there is none.</param>
+/// <param name="RefusedStamp">The timestamp of the rejected write.</param>
+/// <param name="KeptStamp">The timestamp of the earlier write; 0 if there is none.</param>
 /// <param name="HasValue">False if the earlier write is a removal, or if there is none.</param>
-/// <param name="VetoedBy">For a <see cref="SettingRejection.IsVeto"/>, the hash of the application; else 0.</param>
+/// <param name="VetoedBy">The hash of the application's name if only a running instance can detect the problem; else
+/// 0.</param>
 internal sealed record SettingFallback(
     ulong KeyHash, ulong RefusedStamp, ulong KeptStamp, bool HasValue, ulong VetoedBy)
 {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Configuration;
 namespace NodeGroups.Values;
 
 /// <summary>A set of shared settings flattened into one overlay on the application's own configuration: the values that
-/// it supplies, and the paths that it hides. Later settings override earlier ones by the same rules.
+/// it supplies, and the paths that it hides. A later setting also overrides and hides the paths of earlier settings.
 /// Immutable.</summary>
 internal sealed class SettingLayer
 {

@@ -1,7 +1,7 @@
 namespace NodeGroups.Values;
 
-/// <summary>The configuration paths that one options type, or the feature flags, read during a preview of a shared
-/// setting. Not thread-safe.</summary>
+/// <summary>The configuration paths that one options type, or the feature flags, read while a tool previews the effect
+/// of a shared setting. They reveal settings that nothing reads. Not thread-safe.</summary>
 internal sealed class SettingReads
 {
     /// <summary>Gets the paths whose text was read.</summary>

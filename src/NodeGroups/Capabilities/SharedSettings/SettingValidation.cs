@@ -1,8 +1,8 @@
 namespace NodeGroups.Values;
 
 /// <summary>Validates candidate shared settings against the application's options and feature flags, without exposing
-/// them to other threads. An object serves one decision, because the application's own settings can change between
-/// decisions. Not thread-safe.</summary>
+/// the candidates to other threads. Create one object per update, because it caches results and the application's own
+/// settings can change. Not thread-safe.</summary>
 internal sealed class SettingValidation(SharedSettingsProvider provider, BoundOptions options, FlagCheck flags)
 {
     private (SettingSet? Settings, List<OptionsFailure> Failures) _accepted;

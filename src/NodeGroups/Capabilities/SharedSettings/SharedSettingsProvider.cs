@@ -5,8 +5,8 @@ namespace NodeGroups.Values;
 
 /// <summary>The configuration provider that supplies the shared settings. Any thread may read, but only one thread at a
 /// time may change the settings.</summary>
-/// <remarks>The base class is needed: Microsoft.FeatureManagement stops merging the flags of all sources by id as soon
-/// as one provider does not derive from it.</remarks>
+/// <remarks>It must derive from <c>ConfigurationProvider</c>: Microsoft.FeatureManagement stops merging the flags of
+/// all sources by id as soon as one provider does not derive from that class.</remarks>
 internal sealed class SharedSettingsProvider : ConfigurationProvider, IConfigurationSource
 {
     private volatile SettingLayer _published = new([]);

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Values;
 
-/// <summary>Replaces the singletons that cache options, so that the validation of shared settings can bypass their
-/// caches. At other times they behave like .NET's implementations.</summary>
+/// <summary>Replaces the <c>IOptions</c> and <c>IOptionsMonitor</c> singletons, so that the validation of shared
+/// settings can bypass their caches. At other times the replacements behave like .NET's implementations.</summary>
 /// <remarks>Options can depend on other options. If validation read those from a cache, it would either leave a
 /// rejected value in the cache, or see an old value and miss a failure.</remarks>
 internal sealed class ValidationOptionsBypass(SharedSettingsProvider provider, IServiceProvider services, FrameworkOptions framework)

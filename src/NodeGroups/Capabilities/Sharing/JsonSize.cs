@@ -3,7 +3,8 @@ using System.Text.Json;
 
 namespace NodeGroups;
 
-/// <summary>Measures JSON values and ledger entries in bytes.</summary>
+/// <summary>Measures JSON values in bytes, and estimates the serialized size of a group's service or
+/// schedule.</summary>
 internal static class JsonSize
 {
     public static int Of(JsonElement value) => JsonMarshal.GetRawUtf8Value(value).Length;

@@ -2,8 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace NodeGroups;
 
-/// <summary>An entry in a group's replicated ledger: an active service, a running schedule, or the tombstone of
-/// either.</summary>
+/// <summary>An entry in a group's ledger, the list that all its members replicate: an active service, a running
+/// schedule, or the tombstone of either.</summary>
 /// <remarks>The higher version wins, and the greater writer id breaks ties. So members converge regardless of the order
 /// in which entries arrive.</remarks>
 internal sealed record LedgerEntry

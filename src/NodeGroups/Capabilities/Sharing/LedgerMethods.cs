@@ -3,9 +3,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>The built-in RPC methods by which nodes replicate a group's ledger of services and schedules.</summary>
-/// <remarks><see cref="Change"/> needs the application's permission. Members need none to <see cref="Merge"/>, because
-/// an adopted entry must reach all members, or they would never agree.</remarks>
+/// <summary>The built-in RPC methods by which nodes replicate a group's list of services and schedules (its
+/// ledger).</summary>
+/// <remarks><see cref="Change"/> must be authorized by the application. A member's <see cref="Merge"/> need not be,
+/// because an entry that one member has accepted must reach all members, or their ledgers would never agree.</remarks>
 internal static class LedgerMethods
 {
     /// <summary>Applies one change. A request without an entry only checks whether the application allows

@@ -5,7 +5,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Validates the entries of a group's ledger of services and schedules, whichever node wrote them.</summary>
+/// <summary>Validates the entries of a group's replicated list of services and schedules (its ledger), whichever node
+/// wrote them.</summary>
 internal static class LedgerRules
 {
     /// <summary>The size limit of a service's configuration and of a schedule's argument, in bytes of JSON.</summary>

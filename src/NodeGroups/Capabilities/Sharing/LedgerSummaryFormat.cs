@@ -2,7 +2,8 @@ using System.Globalization;
 
 namespace NodeGroups;
 
-/// <summary>Formats and parses a <see cref="LedgerSummary"/> as one line of text.</summary>
+/// <summary>Formats and parses a <see cref="LedgerSummary"/>, the count and hash of a group's services and schedules,
+/// as one line of text.</summary>
 internal sealed class LedgerSummaryFormat : LineFormat<LedgerSummary>
 {
     public static LedgerSummaryFormat Instance { get; } = new();

@@ -3,7 +3,7 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Owns a node's tags and its shared values, for <c>all</c> and each live group that it has joined.
+/// <summary>Owns a node's tags and its shared values, for the group <c>all</c> and each live group that it has joined.
 /// Thread-safe.</summary>
 internal sealed class ValueKeeper
 {

@@ -3,11 +3,12 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups;
 
-/// <summary>Lets a host that is stopped while it is still joining the cluster end its startup cleanly.</summary>
+/// <summary>Ends the startup of a .NET host cleanly if the host is stopped while its node is still joining the
+/// cluster.</summary>
 /// <remarks>
 /// A hosted service cannot end the startup by itself. If it throws, the host logs and rethrows the exception. If it
-/// returns, the host starts the other services without a node, and a web server then throws. So the service never
-/// returns, and a wrapper around <see cref="IHost"/> stops waiting for it.
+/// returns, the host starts the other services without a node, and a web server then throws. So the node's hosted
+/// service never returns, and a wrapper around <see cref="IHost"/> stops waiting for it.
 /// </remarks>
 internal sealed class AbandonedStart
 {

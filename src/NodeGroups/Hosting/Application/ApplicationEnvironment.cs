@@ -6,7 +6,8 @@ namespace NodeGroups;
 
 /// <summary>
 /// Applies the <c>NODEGROUPS_</c> and <c>NodeGroups__</c> environment variables to the options of an application's
-/// node. The application's configuration and code take precedence.
+/// node. The application's configuration and code take precedence. For <c>NODEGROUPS_KEY</c> and related variables, see
+/// <c>SecurityChoice</c> instead.
 /// </summary>
 internal static class ApplicationEnvironment
 {

@@ -5,8 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace NodeGroups;
 
 /// <summary>
-/// Checks whether dependency injection can construct a single-instance hosted service, without constructing it. The
-/// constructor may have side effects that only the job's owner may cause.
+/// Predicts whether dependency injection can construct a single-instance hosted service, without constructing it. The
+/// constructor may have side effects that are allowed only on the instance that runs the service.
 /// </summary>
 internal sealed class ConstructorCheck(IServiceCollection services, IServiceProvider provider)
 {

@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups;
 
 /// <summary>
-/// Derives a node's default name from its machine (or container or pod) and its port. Nodes with the same configuration
-/// thus get different names, and a restarted node keeps its name.
+/// Derives a node's default name from its machine (or container or pod) and its port. Machines with the same
+/// configuration thus give their nodes different names, and a node that restarts on the same machine keeps its name.
 /// </summary>
 internal static class MachineName
 {

@@ -5,7 +5,7 @@ namespace NodeGroups;
 
 /// <summary>
 /// The base class of hosted services that need the node before other services start. The first such service starts the
-/// node.
+/// node, unless it is already running.
 /// </summary>
 /// <param name="services">The service provider.</param>
 /// <param name="user">The method that has registered the service, for the error if there is no node.</param>

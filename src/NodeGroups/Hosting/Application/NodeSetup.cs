@@ -3,7 +3,8 @@ using Microsoft.Extensions.Hosting;
 
 namespace NodeGroups;
 
-/// <summary>The services, options and start plan with which one service provider would start the node.</summary>
+/// <summary>What one service provider would use to start the application's node: its services, the node's options, and
+/// internal startup parameters. Several providers can share one node.</summary>
 /// <param name="services">The service provider.</param>
 /// <param name="options">The options, whose handlers may use that provider.</param>
 internal sealed class NodeSetup(IServiceProvider services, NodeOptions options)

@@ -8,7 +8,7 @@ namespace NodeGroups;
 
 /// <summary>
 /// Implements <c>AddHostedServiceOnOne</c>: creates and runs the application's hosted service while this node is the
-/// owner, and stops it when ownership ends.
+/// one instance chosen to run it (its owner), and stops the service when ownership ends.
 /// </summary>
 internal sealed class OnOneService(
     IServiceProvider services, GroupName name, OwnerOptions? options, Func<IServiceProvider, IHostedService> create)

@@ -2,8 +2,8 @@ namespace NodeGroups;
 
 /// <summary>Derives the options for the node of a short-lived program, such as a migration.</summary>
 /// <remarks>
-/// Such a program has the production settings, and may run on the same machine as an instance. So its node uses none of
-/// the instance's ports or files, and offers no handlers, services or tags.
+/// Such a program has the production settings, and may run on the same machine as an instance. So its node uses a free
+/// port, has no data folder or ready file, and offers no handlers, services or tags.
 /// </remarks>
 internal static class ShortLivedNodeOptions
 {

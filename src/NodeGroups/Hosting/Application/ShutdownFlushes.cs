@@ -5,7 +5,7 @@ namespace NodeGroups;
 
 /// <summary>
 /// Runs the callbacks with which integrations, such as caches, publish their queued messages before the application's
-/// node shuts down. Thread-safe.
+/// node shuts down. If no node has started, it tries to start a temporary node for them. Thread-safe.
 /// </summary>
 internal sealed class ShutdownFlushes
 {

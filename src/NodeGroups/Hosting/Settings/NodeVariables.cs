@@ -9,8 +9,8 @@ namespace NodeGroups;
 /// host and the CLI use it.
 /// </summary>
 /// <remarks>
-/// Each option has a long spelling, such as <c>NodeGroups__ClusterId</c>. The most common options also have a short
-/// spelling, such as <c>NODEGROUPS_CLUSTER</c>.
+/// Each configurable option has a long spelling, such as <c>NodeGroups__ClusterId</c>. The most common options also
+/// have a short spelling, such as <c>NODEGROUPS_CLUSTER</c>.
 /// </remarks>
 internal sealed class NodeVariables
 {

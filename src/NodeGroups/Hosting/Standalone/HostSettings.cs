@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Processes;
 
 /// <summary>
-/// Collects a stand-alone host's settings from its configuration, environment and arguments. Values are parsed only at
-/// the end, so an invalid value does no harm if it is overridden.
+/// Collects a stand-alone host's settings from its configuration, environment and arguments. Most values are parsed
+/// only at the end, so an invalid value does no harm if it is overridden.
 /// </summary>
 internal sealed partial class HostSettings
 {

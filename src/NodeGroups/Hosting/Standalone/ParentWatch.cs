@@ -4,8 +4,9 @@ using System.Diagnostics.CodeAnalysis;
 namespace NodeGroups.Processes;
 
 /// <summary>
-/// Detects that the parent process has exited, which closes standard input, and kills this process if it is still
-/// running 4 seconds later. A dedicated thread reads the input, so that a busy thread pool cannot delay it.
+/// Detects that standard input has closed, which usually means that the parent process has exited, and kills this
+/// process if it is still running 4 seconds later. A dedicated thread reads the input, so that a busy thread pool
+/// cannot delay it.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The buffer holds only memory, and lives as long as the process.")]
 internal sealed class ParentWatch

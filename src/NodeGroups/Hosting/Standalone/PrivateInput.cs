@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 namespace NodeGroups.Processes;
 
 /// <summary>
-/// Keeps the programs that a child node starts from inheriting its standard input. They could otherwise read the
-/// parent's messages to the node.
+/// On Unix, keeps the programs that a child node starts from inheriting its standard input. They could otherwise read
+/// the parent's messages to the node.
 /// </summary>
 internal static class PrivateInput
 {

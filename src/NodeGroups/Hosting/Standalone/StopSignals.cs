@@ -3,7 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Shuts down a stand-alone host or child node on SIGTERM, on Ctrl-C, or when its terminal closes.</summary>
+/// <summary>Shuts down a stand-alone host or child node on SIGTERM, on Ctrl-C, or when its terminal closes. On Windows,
+/// a child ignores Ctrl-C, because its parent stops it.</summary>
 /// <param name="stop">Cancelled at the first signal.</param>
 /// <param name="endsAfterHandler">Whether the system ends this process when the handler of a signal that cannot be
 /// refused returns, as Windows does.</param>

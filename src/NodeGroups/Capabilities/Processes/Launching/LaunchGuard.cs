@@ -2,7 +2,8 @@ using System.Collections.Concurrent;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Kills a starting child if this process exits before the child has begun to monitor its parent.</summary>
+/// <summary>On Linux, kills a starting child node if this process exits before the child has begun to monitor its
+/// parent.</summary>
 /// <remarks>The kernel sends SIGKILL when a <see cref="SignalPipe"/> closes. Only Linux lets a process choose that
 /// signal.</remarks>
 internal sealed class LaunchGuard : IDisposable

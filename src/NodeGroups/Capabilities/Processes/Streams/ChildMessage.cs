@@ -1,7 +1,7 @@
 namespace NodeGroups.Processes;
 
-/// <summary>A child node's report to its parent that it is ready or has failed to start. It is a prefixed line of
-/// standard output.</summary>
+/// <summary>A child node's report to its parent that it is ready or has failed to start. It is a line of standard
+/// output, which a prefix sets apart from ordinary output.</summary>
 internal sealed record ChildMessage
 {
     /// <summary>The prefix of a message. Lines without it are the program's output.</summary>

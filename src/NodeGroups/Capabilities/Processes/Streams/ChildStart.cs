@@ -58,8 +58,8 @@ internal sealed record ChildStart
     public override string ToString() => $"start of {Name}";
 }
 
-/// <summary>The group that a new child node becomes a member of at startup.</summary>
+/// <summary>A group that a child node or stand-alone host becomes a member of at startup.</summary>
 /// <param name="Name">The group.</param>
 /// <param name="Options">How rumors spread in it.</param>
-/// <param name="Members">The members of a defined group; null for a live group, which the child joins.</param>
+/// <param name="Members">The members of a defined group; null for a live group, which the node joins.</param>
 internal sealed record GroupStart(GroupName Name, GroupOptionsData Options, IReadOnlyList<NodeAddress>? Members);

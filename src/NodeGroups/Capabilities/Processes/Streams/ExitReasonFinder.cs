@@ -1,6 +1,6 @@
 namespace NodeGroups.Processes;
 
-/// <summary>Finds the line of a child's last output that explains its exit.</summary>
+/// <summary>Finds the line of a child process's last output that most likely explains its exit.</summary>
 internal static class ExitReasonFinder
 {
     /// <summary>How the runtime starts its report of a crash. The stack trace follows.</summary>

@@ -2,8 +2,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Processes;
 
-/// <summary>Writes and reads the security settings in a child node's startup line, which is the only way that its
-/// parent's keys reach it.</summary>
+/// <summary>Writes and reads the security settings (cluster keys, or the paths of key and certificate files) in the
+/// <see cref="ChildStart"/> options that a parent sends to a new child node.</summary>
 internal static class SecurityFields
 {
     private const string Key = "key";

@@ -5,8 +5,8 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Runs one schedule on this node: at each interval, it calls the local handler or publishes the message.
-/// Thread-safe.</summary>
+/// <summary>Runs one schedule on this node: at each interval, a scheduled call runs this node's handler. A scheduled
+/// message is published only if this node is the member chosen to publish it. Thread-safe.</summary>
 internal sealed class RunningSchedule : IDisposable
 {
     private readonly NodeContext _context;

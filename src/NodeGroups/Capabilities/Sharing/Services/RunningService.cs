@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Reconciles one service on this node with the group's ledger, by setting it up, replacing it or removing it.
-/// Changes run one at a time, and a failed setup is retried. Thread-safe.</summary>
+/// <summary>Sets up, replaces or removes one service of a group on this node, to match the group's replicated list of
+/// services. Changes run one at a time, and a failed setup is retried. Thread-safe.</summary>
 internal sealed class RunningService(ServiceHost host, string name)
 {
     private readonly Lock _lock = new();

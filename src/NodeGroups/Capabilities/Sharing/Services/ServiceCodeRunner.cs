@@ -2,10 +2,11 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups;
 
-/// <summary>Runs a service's factory or removal actions once, with a timeout. Thread-safe.</summary>
+/// <summary>Runs the setup callback or the cleanup actions of a group's service once, with a timeout.
+/// Thread-safe.</summary>
 /// <remarks>Application code may block, hang, throw or change services itself. So it runs on its own thread until its
-/// first await, outside the caller's execution context. After the timeout it is abandoned: its token is cancelled, and
-/// the change continues without it.</remarks>
+/// first await, outside the caller's execution context. After the timeout it is abandoned: its cancellation token is
+/// cancelled, and the service's activation or removal continues without it.</remarks>
 /// <param name="code">The code.</param>
 /// <param name="services">The services that wait for the code, the outermost first; see
 /// <see cref="ServiceWaitGraph.NameOf"/>.</param>

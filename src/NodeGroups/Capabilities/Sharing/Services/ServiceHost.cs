@@ -9,7 +9,8 @@ namespace NodeGroups;
 /// <param name="context">The node.</param>
 /// <param name="group">The group.</param>
 /// <param name="catalogue">The services that the node offers.</param>
-/// <param name="findRequested">Finds a service in the group's ledger; null if the group has not activated it.</param>
+/// <param name="findRequested">Finds a service in the group's replicated list; null if the group has not activated
+/// it.</param>
 /// <param name="logger">The log.</param>
 internal sealed class ServiceHost(
     NodeContext context,

@@ -4,7 +4,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups;
 
-/// <summary>Holds the handlers and removal actions that a service has registered for one group, until the service is
+/// <summary>Holds the handlers and cleanup actions that a service has registered for one group, until the service is
 /// removed. Thread-safe.</summary>
 internal sealed class ServiceRegistrations(HandlerTable table, GroupName group, string service) : IServiceRegistrations
 {

@@ -1,8 +1,8 @@
 namespace NodeGroups;
 
-/// <summary>Detects deadlocks among the services of a node with a wait-for graph. Thread-safe.</summary>
-/// <remarks>A service's factory or removal action can change another service and await the result. If A waits for B
-/// while B waits for A, neither could finish.</remarks>
+/// <summary>Detects deadlocks among the group services on this node with a wait-for graph. Thread-safe.</summary>
+/// <remarks>A service's setup callback or cleanup action can activate or remove another service and await the result.
+/// If A waits for B while B waits for A, neither could finish.</remarks>
 internal sealed class ServiceWaitGraph
 {
     /// <summary>The maximum length of a chain of waiting services. Further services are ignored.</summary>

@@ -3,8 +3,9 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Stores the tags received from all members. It applies the tags of current members to the views, and adds
-/// them to the shared values of <c>all</c>, so that comparisons cover them. Thread-safe.</summary>
+/// <summary>Stores the tags received from all members. It shows the tags of current members in this node's views, and
+/// adds them to the shared values of the group <c>all</c>, so that anti-entropy repairs them too.
+/// Thread-safe.</summary>
 /// <remarks>Tags can arrive before their member appears in the view, and a member can return. So the tags of an absent
 /// member are kept for a minute.</remarks>
 internal sealed class MemberTagTable(NodeContext context, ValueCopy copy)

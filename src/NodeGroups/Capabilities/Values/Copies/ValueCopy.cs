@@ -10,11 +10,12 @@ internal readonly record struct MergeCounts(int Taken, int Refused)
     public MergeCounts Add(MergeCounts other) => new(Taken + other.Taken, Refused + other.Refused);
 }
 
-/// <summary>This node's replica of one group's shared values. It notifies watchers and the store of each change.
+/// <summary>This node's replica of one group's shared values. It notifies watchers and the data folder of each change.
 /// Thread-safe.</summary>
 /// <remarks>
 /// A data folder or an old gossip message can contain values that were removed long ago, and whose tombstones are
-/// pruned. So stored entries are held back until <see cref="AdmitStored"/> can check them against the members' state.
+/// pruned. So entries from the data folder stay hidden until <see cref="AdmitStored"/> can check whether the other
+/// members have removed them.
 /// </remarks>
 internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagnostics diagnostics)
 {

@@ -1,7 +1,7 @@
 namespace NodeGroups.Values;
 
-/// <summary>Validates received entries, and routes them to the group's shared values or to the member tags.
-/// Thread-safe.</summary>
+/// <summary>Validates incoming writes of shared values, and merges them into this node's copy. Writes that carry a
+/// member's tags go to the <see cref="MemberTagTable"/> instead. Thread-safe.</summary>
 /// <param name="copy">The group's copy.</param>
 /// <param name="tags">The members' tags; null for any group but <c>all</c>.</param>
 internal sealed class ValueIntake(ValueCopy copy, MemberTagTable? tags)

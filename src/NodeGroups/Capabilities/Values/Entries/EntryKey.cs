@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Values;
 
 /// <summary>Identifies a shared value within a group: the name of a map, and a key in that map.</summary>
-/// <remarks>Members compare their entries by <see cref="Bucket"/> and in this type's order, so neither can ever
-/// change.</remarks>
+/// <remarks>Members compare their entries by hash <see cref="Bucket"/> and in this type's sort order, so no version may
+/// change either.</remarks>
 internal readonly struct EntryKey(string map, string key) : IEquatable<EntryKey>, IComparable<EntryKey>
 {
     public const int Buckets = 64;

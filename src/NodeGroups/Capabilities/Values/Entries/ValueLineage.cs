@@ -2,12 +2,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Records which writes a copy of a group's shared values has received. Immutable.</summary>
+/// <summary>Records from which earlier copies a copy of a group's shared values descends, and thus which writes it has
+/// seen. Immutable.</summary>
 /// <remarks>
 /// If a data folder has a value that the members lack, the value was either removed or never reached them. To tell
-/// which, the node that founds a group starts an <i>era</i> with a random ID. Each copy that receives all entries
-/// inherits the era. As in a version vector, an era has an end stamp. It is open in a running node, and ends at the
-/// newest stored stamp when it is read from a data folder.
+/// which, a node that finds no complete copy to fetch starts an <i>era</i>, a history of writes with a random ID. Each
+/// copy that receives all entries inherits the era. As in a version vector, a copy records up to which timestamp it has
+/// each era's writes. That end is open in a running node. For a copy that is read from a data folder, it is the newest
+/// stored timestamp.
 /// </remarks>
 internal sealed class ValueLineage
 {

@@ -17,7 +17,7 @@ internal enum MergeResult
 
 /// <summary>The in-memory table of a group's shared values, with the newest entry of each key. Only <see cref="Find"/>
 /// is thread-safe.</summary>
-/// <remarks>Member tags are entries too, but do not count toward the limits or the digest.</remarks>
+/// <remarks>Member tags are entries too, but do not count toward the limits or the <see cref="Digest"/> hash.</remarks>
 internal sealed class ValueTable
 {
     /// <summary>A stamp that no clock reaches. Writes are not ordered after other keys with such stamps, because they

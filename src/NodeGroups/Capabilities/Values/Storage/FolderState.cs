@@ -3,7 +3,7 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>The lines that are written to a data folder in one operation.</summary>
+/// <summary>The lines of shared values that are written to a data folder's file in one operation.</summary>
 /// <param name="Lines">The lines.</param>
 /// <param name="Groups">The groups with their part of the lines.</param>
 /// <param name="Omitted">The groups that must wait for the next batch, because the files still contain outdated lines

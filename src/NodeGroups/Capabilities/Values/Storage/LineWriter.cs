@@ -7,8 +7,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>Writes the lines of a data folder: the CRC-32C of the JSON as eight hex digits, a space, the JSON in UTF-8
-/// and a line feed. This layout never changes.</summary>
+/// <summary>Writes the lines of a data folder's files. Each has the CRC-32C of the JSON as eight hex digits, a space,
+/// the JSON in UTF-8 and a line feed. This layout never changes.</summary>
 /// <remarks>It escapes only what JSON demands, so people can search the files, and a line's size is known without
 /// writing it.</remarks>
 internal static class LineWriter

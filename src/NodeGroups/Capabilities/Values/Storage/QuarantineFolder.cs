@@ -3,8 +3,8 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Storage;
 
-/// <summary>The data folder's subfolder <c>aside</c>. The node backs up its files there before it removes damaged or
-/// outdated lines. The backups are only for manual recovery.</summary>
+/// <summary>The data folder's subfolder <c>aside</c>. The node backs up the files of shared values there before it
+/// removes damaged or outdated lines. The backups are only for manual recovery.</summary>
 internal sealed class QuarantineFolder(IDisk disk, string folder, IReadOnlyList<(string Name, IDiskFile File)> files)
 {
     public const int CopyLimit = 5;

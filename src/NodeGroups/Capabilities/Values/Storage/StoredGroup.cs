@@ -2,11 +2,12 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Storage;
 
-/// <summary>One group's entries in a data folder, including the entries that still have to be written. Not
-/// thread-safe.</summary>
+/// <summary>One group's shared values and tombstones in a data folder, including the entries that still have to be
+/// written. Not thread-safe.</summary>
 /// <remarks>
-/// A <see cref="ValueTable"/> is unsuitable, because it refuses values and prunes tombstones immediately. Here a
-/// tombstone must be written before it is pruned, or the files could keep the removed value without its tombstone.
+/// A <see cref="ValueTable"/> is unsuitable, because it refuses values beyond its limits, and prunes tombstones
+/// immediately. Here a tombstone must be written before it is pruned, or the files could keep the removed value without
+/// its tombstone.
 /// </remarks>
 internal sealed class StoredGroup(GroupName name)
 {

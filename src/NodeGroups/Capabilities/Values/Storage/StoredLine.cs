@@ -8,14 +8,15 @@ internal abstract record StoredLine;
 /// <summary>A line of a data folder that holds a shared value or a tombstone.</summary>
 internal sealed record EntryLine(GroupName Group, ValueEntry Entry) : StoredLine;
 
-/// <summary>A line of a data folder that holds the greatest stamp of a group's pruned tombstones.</summary>
+/// <summary>A line of a data folder that holds the newest timestamp among a group's pruned tombstones (discarded
+/// records of removed values).</summary>
 /// <param name="Group">The group.</param>
-/// <param name="Stamp">The stamp.</param>
+/// <param name="Stamp">The timestamp.</param>
 /// <param name="Later">The whole line if it has unknown fields; otherwise null.</param>
 internal sealed record ForgottenLine(GroupName Group, ulong Stamp, UnknownLine? Later = null) : StoredLine;
 
-/// <summary>A line of a data folder that holds a group's <see cref="ValueLineage"/>. The greatest revision
-/// wins.</summary>
+/// <summary>A line of a data folder that holds a group's <see cref="ValueLineage"/>, the record of which writes the
+/// stored values reflect. Of a group's lines, the line with the greatest revision counts.</summary>
 internal sealed record LineageLine(GroupName Group, ulong Revision, ValueLineage Lineage) : StoredLine;
 
 /// <summary>The first line of each file in a data folder, which identifies the format and the cluster.</summary>

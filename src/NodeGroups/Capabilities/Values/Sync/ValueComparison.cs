@@ -1,7 +1,7 @@
 namespace NodeGroups.Values;
 
 /// <summary>One anti-entropy exchange of shared values with another member, in which each side receives the entries
-/// that it lacks.</summary>
+/// that it lacks. When this node hands its values over before leaving, it only sends.</summary>
 /// <remarks>
 /// Keys are hashed into 64 buckets, and this node sends a checksum of each. The member lists its entries in the buckets
 /// that differ, a page at a time. For each page, this node sends its own newer entries in that key range, and fetches

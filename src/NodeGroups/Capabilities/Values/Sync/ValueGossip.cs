@@ -2,8 +2,9 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Values;
 
-/// <summary>Gossips this node's writes of a group's shared values. While a message waits for slow members, later writes
-/// are coalesced, so only the last write of each key is sent. Thread-safe.</summary>
+/// <summary>Gossips this node's writes of a group's shared values, and the node tags that travel as such values. While
+/// a message waits for slow members, later writes are coalesced, so only the last write of each key is sent.
+/// Thread-safe.</summary>
 internal sealed class ValueGossip(ValuePeers peers, ValueCopy copy)
 {
     private readonly Lock _lock = new();

@@ -4,7 +4,7 @@ using NodeGroups.Runtime;
 namespace NodeGroups.Values;
 
 /// <summary>Selects and calls the other members of a group to exchange shared values. It skips members whose version
-/// does not support them. Thread-safe.</summary>
+/// does not support shared values. Thread-safe.</summary>
 internal sealed class ValuePeers(NodeContext context, GroupState group, ValueDiagnostics diagnostics)
 {
     private const int BatchLimit = 64 * 1024;

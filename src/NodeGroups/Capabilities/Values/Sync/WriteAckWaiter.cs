@@ -7,12 +7,12 @@ namespace NodeGroups.Values;
 /// <param name="Possible">What the current members could have acknowledged.</param>
 internal readonly record struct WriteOutcome(WriteResult Result, WriteResult Possible);
 
-/// <summary>Waits up to two seconds until a local write of a shared value has reached another member and a data
-/// folder.</summary>
+/// <summary>Waits up to two seconds until a local write of a shared value has reached another member and a data folder,
+/// if there are any.</summary>
 /// <remarks>
-/// One member is called at a time. The next member is called if the call fails or is slow, or if the write still needs
-/// a data folder. Members in other zones come first. While such a call is pending, only the last attempt falls back to
-/// this node's zone.
+/// Members are called one after another. The next member is called if a call fails or is slow, or if the write still
+/// needs a data folder. Members in other zones come first. While a call to another zone is pending, only the last
+/// attempt falls back to this node's zone.
 /// </remarks>
 internal sealed class WriteAckWaiter(ValuePeers peers, ValueCopy copy, ValueEntry entry)
 {

@@ -28,7 +28,7 @@ internal sealed record ListedMap(string Map, int Count, long Bytes);
 /// <summary>One shared value with its time and writer, as listed for a tool.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Value">Its JSON as it was written.</param>
-/// <param name="Time">The time of its stamp.</param>
+/// <param name="Time">The time of the write.</param>
 /// <param name="Writer">The node that claims the write.</param>
 /// <param name="WriterName">That node's name; empty if it is not in view.</param>
 /// <param name="Refusal">Which member refuses the value as a shared setting, and why; null for none.</param>

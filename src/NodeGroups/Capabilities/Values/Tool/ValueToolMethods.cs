@@ -5,8 +5,8 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>The methods by which tools read and write shared values. A node outside the group forwards them to a
-/// member.</summary>
+/// <summary>The methods by which tools, such as the CLI, read and write shared values. A node outside the group
+/// forwards the requests to a member.</summary>
 internal static class ValueToolMethods
 {
     /// <summary>The most maps that the reply to a write names.</summary>

@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Serializes the keys, entries and lineages within messages about shared values.</summary>
+/// <summary>Serializes the parts that messages about shared values have in common: <see cref="EntryKey"/>,
+/// <see cref="ValueEntry"/> and <see cref="ValueLineage"/>.</summary>
 internal static class EntryWire
 {
     /// <summary>The maximum size of a message without its list.</summary>

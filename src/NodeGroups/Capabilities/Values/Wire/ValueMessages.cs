@@ -35,7 +35,8 @@ internal enum ComparisonAnswer
 /// <param name="Entries">The entries.</param>
 /// <param name="IsForAll">Whether the entries are a joining node's tags, which the receiver must forward to all
 /// members.</param>
-/// <param name="Lineage">The sender's lineage, once the receiver has all the sender's entries; otherwise null.</param>
+/// <param name="Lineage">The sender's <see cref="ValueLineage"/>, once the receiver has all the sender's entries;
+/// otherwise null.</param>
 internal sealed record MergeRequest(
     GroupName Group, IReadOnlyList<ValueEntry> Entries, bool IsForAll = false, ValueLineage? Lineage = null);
 
@@ -48,11 +49,11 @@ internal sealed record MergeReply(bool IsKept, bool IsStored, bool HasChanged);
 /// <summary>Requests the next page of a comparison of two members' shared values.</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Purpose">Why the caller compares.</param>
-/// <param name="PrunedStamp">The greatest stamp of a pruned tombstone that the caller knows of.</param>
+/// <param name="PrunedStamp">The greatest timestamp of a pruned tombstone that the caller knows of.</param>
 /// <param name="Sums">The caller's <see cref="ValueTable.Sums"/>; none if it has no entry.</param>
 /// <param name="After">The last key of the page before; null for the first page.</param>
-/// <param name="LineageHash">The hash of the caller's lineage.</param>
-/// <param name="PrunedLineage">When a group is founded, the lineage of the member that reported
+/// <param name="LineageHash">The hash of the caller's <see cref="ValueLineage"/>.</param>
+/// <param name="PrunedLineage">When no member has a complete copy, the lineage of the member that reported
 /// <paramref name="PrunedStamp"/>, if any.</param>
 internal sealed record CompareRequest(
     GroupName Group,
@@ -67,12 +68,12 @@ internal sealed record CompareRequest(
 /// caller's.</summary>
 /// <param name="Answer">Whether the member takes part.</param>
 /// <param name="NewestStored">See <c>ValueCopy.NewestStored</c>.</param>
-/// <param name="PrunedStamp">The greatest stamp of a pruned tombstone that the member knows of.</param>
-/// <param name="Buckets">A bit for each bucket whose sums differ.</param>
+/// <param name="PrunedStamp">The greatest timestamp of a pruned tombstone that the member knows of.</param>
+/// <param name="Buckets">A bit for each hash bucket of keys whose checksums differ.</param>
 /// <param name="Summaries">The member's entries in these buckets, in the order of their keys.</param>
 /// <param name="HasMore">Whether another page follows.</param>
-/// <param name="Lineage">The member's lineage; may be null if the caller has the same. Version 0.1.1443 sends
-/// none.</param>
+/// <param name="Lineage">The member's <see cref="ValueLineage"/>; may be null if the caller has the same. Version
+/// 0.1.1443 sends none.</param>
 internal sealed record CompareReply(
     ComparisonAnswer Answer,
     ulong NewestStored,
