@@ -5,8 +5,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The node, clock and diagnostics that the classes which distribute one HybridCache's or FusionCache's
-/// invalidations share. It also restarts their loops.</summary>
+/// <summary>
+/// Holds the node, clock and diagnostics for the code that sends and receives one HybridCache's or FusionCache's
+/// invalidations, and restarts that code's loops after an exception.
+/// </summary>
 internal sealed class CacheContext
 {
     private readonly LoopGuard _loops;

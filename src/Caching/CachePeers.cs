@@ -6,8 +6,10 @@ namespace NodeGroups.Caching;
 
 /// <summary>Tracks which members have the same HybridCache or FusionCache, and can therefore publish invalidations.
 /// Thread-safe.</summary>
-/// <remarks>A member is assumed to have the cache until it denies that, which versions up to 0.1.1443 never do. A cache
-/// that is created later announces itself with a greeting.</remarks>
+/// <remarks>
+/// A member is assumed to have the cache until it denies that in reply to a query, which versions up to 0.1.1443 never
+/// do. Any later message from its cache overrides the denial.
+/// </remarks>
 internal sealed class CachePeers(CacheContext context, string topic)
 {
     /// <summary>Up to this cluster size, all members are connected, so a query needs no new connection.</summary>

@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Whether a cache's greeting (see <see cref="Greetings"/>) lists a node, and when its sender met that
-/// node.</summary>
+/// <summary>
+/// Whether a cache's message about newly met members (see <see cref="Greetings"/>) lists a node, and when the sender
+/// met that node.
+/// </summary>
 internal enum GreetedNode
 {
     /// <summary>The greeting does not list the node.</summary>
@@ -14,10 +16,15 @@ internal enum GreetedNode
     Later,
 }
 
-/// <summary>Encodes and decodes greetings: messages in which a HybridCache or FusionCache lists the members that it has
-/// just met, so that they can detect a merge of clusters.</summary>
-/// <remarks>The IDs of <see cref="GreetedNode.AtStart"/> have all bits inverted, because a cache of version 0.1.1443
-/// would clear itself if it found its ID.</remarks>
+/// <summary>
+/// Encodes and decodes greetings: messages in which a HybridCache or FusionCache lists the IDs of the members that it
+/// has just met. A member that is greeted late can conclude that two clusters have merged.
+/// </summary>
+/// <remarks>
+/// A cache of version 0.1.1443 can mistake any greeting with its ID for a merge, and clear itself. So the members met
+/// at the sender's startup (<see cref="GreetedNode.AtStart"/>) are listed with all ID bits inverted, which only newer
+/// versions recognize.
+/// </remarks>
 internal static class Greetings
 {
     public static Invalidation Create(IReadOnlyList<Member> members, GreetedNode greeted)

@@ -23,8 +23,11 @@ internal enum InvalidationKind : byte
 
 /// <summary>One invalidation of a HybridCache or FusionCache. A gossip message contains one or more, each encoded as
 /// kind, length and content.</summary>
-/// <remarks>The timestamps precede the invalidation, disguised as a greeting whose first ID is zero. Version 0.1.1443
-/// ignores that, but would warn about a new kind.</remarks>
+/// <remarks>
+/// On the wire, the optional <see cref="Times"/> precede the invalidation as an extra item, disguised as a list of
+/// member IDs (<see cref="Greetings"/>) that starts with zero. Version 0.1.1443 ignores such a list, but would warn
+/// about a new kind.
+/// </remarks>
 internal readonly record struct Invalidation(InvalidationKind Kind, ReadOnlyMemory<byte> Content)
 {
     private const int HeadBytes = 1 + sizeof(int);

@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Queues received invalidations, and applies them to a cache that may be slow or throw. If one is lost, it
-/// clears the cache. Thread-safe.</summary>
+/// <summary>
+/// Queues received invalidations, and applies them to a HybridCache or FusionCache. If the queue overflows or the cache
+/// throws, it clears the cache. Thread-safe.
+/// </summary>
 internal sealed class InvalidationInbox
 {
     /// <summary>Invalidations are applied concurrently, because each can take a round trip to the L2 cache.</summary>

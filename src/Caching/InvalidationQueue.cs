@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>A bounded queue of cache invalidations. On overflow, its user replaces the contents with a single request
-/// to clear the cache. Thread-safe.</summary>
+/// <summary>
+/// A bounded queue of cache invalidations. When it is full, the caller replaces the contents with a single request to
+/// clear the cache. Thread-safe.
+/// </summary>
 /// <param name="drain">Takes invalidations until <see cref="TryTake"/> fails. It starts on the thread that adds to an
 /// idle queue, which saves a thread switch, and never runs concurrently with itself.</param>
 internal sealed class InvalidationQueue(Func<Task> drain)

@@ -1,7 +1,10 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Remembers when the application set keys in a cache that has no L2 cache. Such a value has no other copy, so
-/// the invalidation of an earlier change must not drop it. Times are UTC ticks. Thread-safe.</summary>
+/// <summary>
+/// Remembers when the application recently set keys in a HybridCache or FusionCache without an L2 cache. Such a value
+/// has no other copy, so an invalidation for a slightly earlier change must not drop it. Times are UTC ticks.
+/// Thread-safe.
+/// </summary>
 internal sealed class LocalSetTimes
 {
     /// <summary>An invalidation that seems older than this may come from a clock that is behind, so it counts as the

@@ -9,7 +9,8 @@ namespace NodeGroups.Caching;
 /// publish more. Gossip repairs those if it returns within the retention, but not if it returns later or is
 /// replaced.</para>
 /// <para>Separate clusters can also merge, as when an instance started during a partition. Gossip sees only a join. So
-/// each cache greets new members, and a late greeting from an unknown node reveals the merge.</para>
+/// each cache announces the members that it meets (<see cref="Greetings"/>). A late announcement from a node that was
+/// unknown at startup reveals the merge.</para>
 /// </remarks>
 internal sealed class MissedInvalidationDetector(
     CacheContext context, string topic, InvalidationSender sender, InvalidationInbox inbox)

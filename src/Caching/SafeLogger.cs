@@ -2,8 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Wraps the application's logger and swallows its exceptions, so that a failing logger cannot prevent the
-/// clearing of a cache that follows a log entry.</summary>
+/// <summary>
+/// Wraps the application's logger and swallows its exceptions, so that a cache is still cleared if logging the reason
+/// fails.
+/// </summary>
 internal sealed class SafeLogger(ILogger inner) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)

@@ -1,9 +1,13 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The local topic on which the distributed cache tells HybridCache and FusionCache that it has served stale
-/// values, for example during a partition.</summary>
-/// <remarks>Invalidations can arrive before the distributed cache has caught up, so those caches may have copied a
-/// stale value again.</remarks>
+/// <summary>
+/// The node-local topic on which the distributed cache reports that it may have served stale values, for example during
+/// a partition. HybridCache and FusionCache then clear their memory.
+/// </summary>
+/// <remarks>
+/// If they use the distributed cache as their L2 cache, an invalidation can arrive before the new value, so that they
+/// reload the old value.
+/// </remarks>
 internal static class StaleReadSignal
 {
     /// <summary>Gets the topic, in the node's local group. Its messages are empty.</summary>

@@ -1,7 +1,8 @@
 namespace NodeGroups.Caching;
 
-/// <summary>A bounded map from recently used cache keys to their highest timestamp or sequence number.
-/// Thread-safe.</summary>
+/// <summary>
+/// A bounded map from recently updated cache keys to their highest timestamp or sequence number. Thread-safe.
+/// </summary>
 /// <remarks>It keeps two generations, and forgets the older one when the newer is full.</remarks>
 internal sealed class StampTable
 {

@@ -6,7 +6,9 @@ using ZiggyCreatures.Caching.Fusion.Locking;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Unsafe accessors for the non-public members of FusionCache that the backplane needs.</summary>
+/// <summary>
+/// Gives the backplane access to non-public fields and methods of FusionCache, through <c>UnsafeAccessor</c>.
+/// </summary>
 /// <remarks>The public API gives a backplane neither its cache nor a way to invalidate only memory: after a
 /// <c>Clear</c> message, reads delete older L2 entries too. <see cref="CacheMemory.Find"/> tries each accessor, so an
 /// incompatible version causes a warning and loses no entry.</remarks>

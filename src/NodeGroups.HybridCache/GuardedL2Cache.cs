@@ -8,8 +8,10 @@ internal delegate ValueTask TagRefresh(string[] tags, CancellationToken cancella
 
 /// <summary>Wraps HybridCache's L2 cache. It discards the writes that applying a received invalidation would cause
 /// (<see cref="LocalInvalidationScope"/>), and factory results that are already invalidated.</summary>
-/// <remarks>The methods that read must not be <c>async</c>; see <see cref="Load"/>. HybridCache does not call the
-/// synchronous ones.</remarks>
+/// <remarks>
+/// The public methods that read must not use the <c>async</c> keyword; see <see cref="Load"/>. HybridCache does not
+/// call the synchronous methods.
+/// </remarks>
 internal class GuardedL2Cache(
     IDistributedCache level, InvalidationHistory history, CacheContext context, TagRefresh refreshTags) : IDistributedCache
 {

@@ -6,9 +6,9 @@ namespace NodeGroups.Caching;
 /// <summary>Wraps HybridCache's in-memory (L1) cache, and discards a value that was invalidated while it was loading,
 /// because it could replace a newer value.</summary>
 /// <param name="memory">The application's memory cache, which others use too.</param>
-/// <param name="history">The cache's history.</param>
-/// <param name="hasL2Cache">Whether there is an L2 cache. If so, our tag history expires entries instead of
-/// HybridCache's.</param>
+/// <param name="history">The cache's recent invalidations.</param>
+/// <param name="hasL2Cache">Whether there is an L2 cache. If so, a <see cref="Load"/> expires an entry when its tag is
+/// invalidated.</param>
 internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory history, Func<bool> hasL2Cache)
     : IMemoryCache
 {

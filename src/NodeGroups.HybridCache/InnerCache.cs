@@ -6,8 +6,10 @@ namespace NodeGroups.Caching;
 
 /// <summary>Holds the application's original HybridCache, and can invalidate its entries on this instance only.
 /// Thread-safe.</summary>
-/// <remarks>Each invalidation is recorded before it is applied, so a concurrent load either sees it or has already
-/// stored its value.</remarks>
+/// <remarks>
+/// Each invalidation is recorded in the <see cref="History"/> before it is applied. So a value that is being loaded
+/// meanwhile is either recognized as stale, or already stored and then removed.
+/// </remarks>
 internal sealed class InnerCache : IDisposable
 {
     private readonly InnerServices _services;

@@ -14,9 +14,11 @@ internal enum LoadSource
 
 /// <summary>Tracks one value while it is loaded into HybridCache, to detect a concurrent invalidation. As a change
 /// token, it later expires the value in memory when one of its tags is invalidated.</summary>
-/// <remarks>HybridCache passes only the key to its levels, so the load travels in an <c>AsyncLocal</c>. HybridCache
-/// fetches and stores a value in one asynchronous method, and a callback can set that method's context only if it is
-/// not <c>async</c>.</remarks>
+/// <remarks>
+/// HybridCache passes only the key to its memory and L2 caches, so this object travels in an <c>AsyncLocal</c>. The
+/// callback that sets it must not be <c>async</c>, or the HybridCache method that called it, and later stores the
+/// value, would not see it.
+/// </remarks>
 internal sealed class Load(InvalidationHistory history, LoadSource source, string key, long number) : IChangeToken
 {
     private static readonly AsyncLocal<Load?> s_current = new();

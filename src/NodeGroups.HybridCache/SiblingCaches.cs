@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Forwards invalidations between HybridCaches that different service providers created from one registration.
-/// Such caches can share a node, and a cache ignores gossip from its own node. Thread-safe.</summary>
+/// <summary>
+/// Forwards invalidations between HybridCaches that different service providers created from one registration. Such
+/// caches can share a node, and a cache evicts no key or tag for gossip from its own node. Thread-safe.
+/// </summary>
 internal sealed class SiblingCaches
 {
     private readonly Lock _lock = new();

@@ -3,7 +3,9 @@ using System.Text;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Parses the headers of entries and the tag records that HybridCache stores in an L2 cache.</summary>
+/// <summary>
+/// Parses what HybridCache stores in an L2 cache: the headers of entries, and the records of when tags were removed.
+/// </summary>
 internal static class StoredFormat
 {
     private const string TagKeyPrefix = "__MSFT_HCT__";

@@ -1,8 +1,8 @@
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// Implements <c>TestCluster.RunAsync</c> and <c>RunManyAsync</c>. It executes virtual runs in child processes, and
-/// turns each result into a <see cref="TestRun"/> or a <see cref="TestClusterException"/>.
+/// Implements <c>TestCluster.RunAsync</c> and <c>RunManyAsync</c>. It runs test scenarios in virtual time in child
+/// processes, and turns each result into a <see cref="TestRun"/> or a <see cref="TestClusterException"/>.
 /// </summary>
 internal static class Runs
 {

@@ -7,7 +7,7 @@ namespace NodeGroups.Testing;
 /// <remarks>
 /// Code that uses <c>ConfigureAwait(false)</c> would escape a custom scheduler, so the thread pool is the scheduler.
 /// With one thread, its order is always the same. Whenever the pool has no work, <see cref="Step"/> checks the
-/// conditions and then advances time to the next timer.
+/// scenario's conditions, such as those of <c>UntilAsync</c>, and then advances time to the next timer.
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "A cluster in virtual time needs no disposal.")]
 internal sealed class VirtualRun

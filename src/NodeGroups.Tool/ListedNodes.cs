@@ -4,7 +4,10 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Finds a running node for the CLI in a seeds folder, which can also list nodes that were killed.</summary>
+/// <summary>
+/// Reads node addresses for the CLI from a seeds folder, which can also list nodes that were killed, and connects to
+/// the first of a list of addresses that accepts.
+/// </summary>
 internal static class ListedNodes
 {
     /// <summary>The number of connection timeouts after which the search ends, because each takes seconds.</summary>

@@ -3,7 +3,10 @@ using NodeGroups.Values;
 
 namespace NodeGroups.Tool;
 
-/// <summary>Reads the properties that the CLI prints for one member from the JSON of a report or a view.</summary>
+/// <summary>
+/// Reads the properties that the CLI prints for one member from the JSON of a cluster status, a view or a membership
+/// change.
+/// </summary>
 internal sealed class MemberRow(JsonElement json)
 {
     public JsonElement Json => json;

@@ -4,8 +4,8 @@ using System.Text;
 namespace NodeGroups.Tool;
 
 /// <summary>
-/// The CLI's standard output and error. It detects closed descriptors and broken pipes, which <see cref="Console"/>
-/// hides.
+/// The CLI's standard output and error. Except on Windows, it detects closed descriptors and broken pipes, which
+/// <see cref="Console"/> hides.
 /// </summary>
 internal static class StandardStreams
 {

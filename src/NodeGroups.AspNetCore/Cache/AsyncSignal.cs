@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>An asynchronous event that wakes all current waiters. The owner's lock guards it, and waiters continue
-/// outside that lock.</summary>
+/// <summary>
+/// An asynchronous event that wakes all current waiters. Callers must guard it with their own lock, and waiters
+/// continue outside that lock.
+/// </summary>
 internal sealed class AsyncSignal
 {
     private TaskCompletionSource? _next;

@@ -2,8 +2,10 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The health check of the distributed cache. It is degraded only while local operations must wait for other
-/// instances.</summary>
+/// <summary>
+/// The health check of the distributed cache. It is degraded while this instance's cache is not running, or its
+/// operations must wait for other instances.
+/// </summary>
 /// <remarks>The check is registered automatically, and many applications take an instance out of service unless it is
 /// healthy. So a condition that all instances share, such as a full cache, appears only in the description.</remarks>
 internal sealed class CacheHealthCheck(CacheStarter starter) : IHealthCheck

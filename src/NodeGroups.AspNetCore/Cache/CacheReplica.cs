@@ -5,8 +5,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Runs the distributed cache on one node. It supplies the lock, timer and tasks for
-/// <see cref="CacheMachine"/>, which makes all decisions. Thread-safe.</summary>
+/// <summary>
+/// Runs the distributed cache on one node. It supplies the lock, timer and tasks for the replication state machine
+/// (<see cref="CacheMachine"/>). Thread-safe.
+/// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The node's stop ends the timer.")]
 internal sealed partial class CacheReplica : ICacheHost
 {

@@ -4,9 +4,11 @@ namespace NodeGroups.Caching;
 
 /// <summary>Keeps the distributed cache through a restart of all instances, by deciding which instance saves the
 /// entries and which loads them.</summary>
-/// <remarks>Only an instance with all writes may save. So instances start and shut down under a folder lock, and each
-/// keeps a file until another instance with a file has acknowledged its entries. The owner of the only file thus has
-/// all writes. <c>docs/internals/distributed-cache.md</c> has the rules.</remarks>
+/// <remarks>
+/// Only an instance with all writes may save. So instances start and shut down under a lock in a shared folder, and
+/// each keeps a marker file there until another instance with a marker has acknowledged its entries. The owner of the
+/// last marker thus has all writes. <c>docs/internals/distributed-cache.md</c> has the rules.
+/// </remarks>
 internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntries entries, RestartDiagnostics diagnostics)
 {
     private readonly InstanceFiles _instances = new(node, files.Disk, files.Folder, diagnostics);

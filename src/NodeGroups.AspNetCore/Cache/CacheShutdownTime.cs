@@ -5,8 +5,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Computes how much of the host's shutdown timeout is left for handing over the distributed cache.
-/// Thread-safe.</summary>
+/// <summary>
+/// Computes how much of the host's shutdown timeout is left for handing the distributed cache's entries to another
+/// instance. Thread-safe.
+/// </summary>
 internal sealed class CacheShutdownTime(IServiceProvider services)
 {
     /// <summary>The cache's share. The rest is for running handlers and for leaving the cluster.</summary>

@@ -3,8 +3,10 @@ using Microsoft.Extensions.Caching.Distributed;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The <see cref="IDistributedCache"/> of the application. It checks arguments, copies values in and out, and
-/// lets callers wait while the instance catches up.</summary>
+/// <summary>
+/// The <see cref="IDistributedCache"/> of the application. It checks arguments, copies values in and out, and lets
+/// callers wait while this instance fetches missing writes.
+/// </summary>
 internal sealed class ClusterCache(CacheStarter starter, BlockedCallers blocked) : IBufferDistributedCache
 {
     public byte[]? Get(string key) => Copy(blocked.Wait(ReadAsync(key, CancellationToken.None)));

@@ -3,8 +3,10 @@ using NodeGroups.Runtime;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Sends the distributed cache's requests for changes (pulls) to peers, and extends their timeout while this
-/// process lags. Thread-safe.</summary>
+/// <summary>
+/// Sends the distributed cache's requests for changes (pulls) to other instances, and extends the timeout while this
+/// process is overloaded. Thread-safe.
+/// </summary>
 internal sealed class PullCaller(NodeContext node, RpcMethod<Pull, Page> method, CacheDiagnostics diagnostics)
 {
     private readonly ProcessLagMonitor _lagMonitor = node.Runtime.Platform.LagMonitor;

@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Determines at startup, from the files in the folder, whether the previous entries of the distributed cache
-/// were lost, and why. The result is only logged.</summary>
+/// <summary>
+/// Determines at startup, from the files that <c>KeepOnDiskFor</c> leaves in the seeds folder, whether the distributed
+/// cache's previous entries were lost, and why. The result is only logged.
+/// </summary>
 /// <remarks>The instance that deletes saved entries reports their loss. Any other loss is reported only by instances
 /// that found no instance already running.</remarks>
 internal sealed class SavedEntriesLossCheck(SavedFiles files, InstanceFiles instances)

@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Completes the task of a write to the distributed cache when the other instances have acknowledged it, or
-/// fails that task.</summary>
+/// <summary>
+/// The task of a write to the distributed cache. It completes when the write need not wait for further
+/// acknowledgements, and fails on a timeout or at shutdown.
+/// </summary>
 internal sealed class WriteWaiter() : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), IWriteWaiter
 {
     public static Exception CreateException(WriteResult result) => result switch

@@ -2,8 +2,10 @@ using System.Net;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>The names and format of the node tags in which a member offers a service's URLs. Both service discovery
-/// packages compile this file.</summary>
+/// <summary>
+/// The names and format of the node tags in which a member offers a service's URLs or reports that it is unhealthy.
+/// Both service discovery packages compile this file.
+/// </summary>
 internal static class EndpointTag
 {
     public const string Prefix = "nodegroups.endpoint.";

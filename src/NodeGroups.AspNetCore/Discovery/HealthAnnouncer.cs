@@ -7,10 +7,14 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Discovery;
 
-/// <summary>Runs the application's health checks for service discovery, and tags the node as unhealthy while any check
-/// is unhealthy or its first result is pending. Thread-safe.</summary>
-/// <remarks>This is not an <see cref="IHealthCheckPublisher"/>, because shortening its period would affect the
-/// application's publishers too.</remarks>
+/// <summary>
+/// Runs the application's health checks for service discovery, and tags the node as unhealthy while any check is
+/// unhealthy, and briefly while first results are pending. Thread-safe.
+/// </summary>
+/// <remarks>
+/// This is not an <see cref="IHealthCheckPublisher"/>, because all publishers share one period, and shortening it would
+/// affect the application's own.
+/// </remarks>
 internal sealed partial class HealthAnnouncer(
     Node node, HealthCheckService checks, HealthCheckRegistration[] registrations, HealthCheckPublisherOptions options, ILogger logger)
 {

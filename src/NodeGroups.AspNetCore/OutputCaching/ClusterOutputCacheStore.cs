@@ -7,8 +7,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace NodeGroups.OutputCaching;
 
-/// <summary>The store of ASP.NET Core's output cache. It keeps responses in the framework's in-memory store, and sends
-/// each eviction to all instances. Thread-safe.</summary>
+/// <summary>
+/// The store of ASP.NET Core's output cache. It keeps responses in the framework's in-memory store, and sends each
+/// eviction by tag to all instances. Thread-safe.
+/// </summary>
 internal sealed class ClusterOutputCacheStore : IOutputCacheStore
 {
     /// <summary>The longest time for which a silent member delays an eviction. The message reaches it later.</summary>

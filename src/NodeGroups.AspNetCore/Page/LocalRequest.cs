@@ -4,8 +4,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace NodeGroups;
 
-/// <summary>Checks that a request for the live cluster page comes directly from this machine, and not through a proxy
-/// or from another website.</summary>
+/// <summary>
+/// Checks a request for the live cluster page for signs that it comes from another machine, through a proxy or from
+/// another website. Following a link to the page is allowed.
+/// </summary>
 internal static class LocalRequest
 {
     /// <summary>The headers that browsers and HTTP clients send by themselves, besides <c>Sec-*</c>. Proxies, tunnels

@@ -3,8 +3,10 @@ using Microsoft.AspNetCore.Http;
 namespace NodeGroups;
 
 /// <summary>Serves the HTML, script and style sheet of the live cluster page.</summary>
-/// <remarks>Nothing is inline, because a proxy may add the policy <c>default-src 'self'</c>, and browsers enforce both
-/// policies.</remarks>
+/// <remarks>
+/// Nothing is inline, because a proxy may add the policy <c>default-src 'self'</c>, which browsers enforce in addition
+/// to the page's own.
+/// </remarks>
 internal static class PageFiles
 {
     private const string ScriptType = "text/javascript";

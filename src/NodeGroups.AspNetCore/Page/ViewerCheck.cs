@@ -9,8 +9,10 @@ using Microsoft.Extensions.Logging;
 
 namespace NodeGroups;
 
-/// <summary>Controls access to the live cluster page. The application's authorization decides if it has any; otherwise
-/// only browsers on this machine are admitted.</summary>
+/// <summary>
+/// Controls access to the live cluster page. If the application has configured authorization for the page, that
+/// decides. Otherwise only requests from this machine are admitted (<see cref="LocalRequest"/>).
+/// </summary>
 internal sealed partial class ViewerCheck(IServiceProvider services)
 {
     private readonly ILogger _logger = services.GetRequiredService<ILoggerFactory>().CreateLogger("NodeGroups.Page");

@@ -4,10 +4,12 @@ namespace NodeGroups.RateLimiting;
 
 /// <summary>The cluster-wide fixed-window rate limiter of one key. Its count is in the <see cref="PermitCounter"/>.
 /// Thread-safe.</summary>
-/// <remarks>A partitioned limiter drops idle limiters, and .NET 10 drops a whole chain when one of its limiters is
-/// idle. So this limiter is idle only after its window, like the framework's. Outside a chain, it may be dropped
-/// earlier, which bounds the memory for made-up keys. It detects that case by <see cref="TryReplenish"/>, which a .NET
-/// 10 chain does not forward.</remarks>
+/// <remarks>
+/// .NET discards idle limiters, and .NET 10 discards a whole chain of limiters when one of them is idle. So in a chain,
+/// this limiter reports idleness only after its window. Outside a chain, it may report it earlier, which bounds the
+/// memory for made-up keys. A call of <see cref="TryReplenish"/> shows that there is no chain, because a .NET 10 chain
+/// does not forward that call.
+/// </remarks>
 internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key, int limit) : ReplenishingRateLimiter
 {
     /// <summary>The partitions' timer runs in real time.</summary>

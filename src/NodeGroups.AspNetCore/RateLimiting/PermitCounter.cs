@@ -7,10 +7,12 @@ using NodeGroups.Runtime;
 namespace NodeGroups.RateLimiting;
 
 /// <summary>Counts the permits of rate limits across all instances. Thread-safe.</summary>
-/// <remarks>Each key has one owner that counts its permits. Other instances call the owner, and remember its reply. If
-/// the owner is suspect or times out, they decide from the last known count. On a membership change and at shutdown,
-/// each instance sends its counts to their owners. A new instance waits for these counts before it decides, and a
-/// former owner forwards requests.</remarks>
+/// <remarks>
+/// Each key has one owner that counts its permits. Other instances call the owner, unless they know that the limit is
+/// reached. If the owner is suspect or does not reply, they decide from the last known count. On a membership change
+/// and at shutdown, each instance sends the counts that it knows to the keys' owners. A new instance waits for these
+/// counts before it decides, and a former owner forwards requests.
+/// </remarks>
 internal sealed partial class PermitCounter
 {
     private static readonly CallOptions s_options = new() { Timeout = PermitMethods.TakeTimeout };

@@ -21,8 +21,10 @@ internal readonly record struct PermitKey(ulong High, ulong Low, TimeSpan Window
     public override int GetHashCode() => HashCode.Combine(High, Low, Window);
 }
 
-/// <summary>The permits used in the current window of a rate limit key. The end is relative, so the instances' clocks
-/// may differ.</summary>
+/// <summary>
+/// The permits used in the current window of a rate limit key. The window's end is given as the time left, so the
+/// instances' clocks may differ.
+/// </summary>
 internal readonly record struct PermitCount(PermitKey Key, int Used, TimeSpan TimeLeft);
 
 /// <summary>A request for rate limit permits, sent to the instance that owns the key.</summary>

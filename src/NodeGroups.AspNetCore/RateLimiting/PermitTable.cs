@@ -165,8 +165,10 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
     }
 }
 
-/// <summary>Why an instance decides a rate-limited request itself: it acts as the key's owner, or the owner did not
-/// reply.</summary>
+/// <summary>
+/// Why this instance decides a rate-limited request itself: it acts as the key's owner (also if it knows that the limit
+/// is reached), or the owner is unavailable.
+/// </summary>
 internal enum DecisionSource
 {
     AsOwner,

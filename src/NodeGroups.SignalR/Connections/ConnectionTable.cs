@@ -1,8 +1,8 @@
 namespace NodeGroups.SignalR;
 
 /// <summary>
-/// Indexes this server's SignalR connections by route key: connection ID, user or group. Other servers do not know the
-/// groups of these connections. Thread-safe.
+/// Indexes this server's SignalR connections by connection ID, user and group (<see cref="RouteKey"/>). Other servers
+/// do not know the groups of these connections. Thread-safe.
 /// </summary>
 internal sealed class ConnectionTable
 {

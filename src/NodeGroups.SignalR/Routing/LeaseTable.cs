@@ -1,7 +1,8 @@
 namespace NodeGroups.SignalR;
 
 /// <summary>
-/// A table of expiring entries by route key and server, which stores the mutes of the SignalR backplane. Thread-safe.
+/// Stores expiring entries by SignalR address (group, user or connection) and server. The backplane keeps its
+/// <em>mutes</em> in it: one server's requests that another briefly send nothing for an address. Thread-safe.
 /// </summary>
 /// <typeparam name="T">The entries.</typeparam>
 /// <param name="time">The clock.</param>

@@ -1,7 +1,8 @@
 namespace NodeGroups.SignalR;
 
 /// <summary>
-/// Whether a SignalR server has asked not to be sent messages for (has muted) all route keys of a message.
+/// Whether another SignalR server has asked this server to skip it for (has <em>muted</em>) all groups, users or
+/// connections that a message addresses.
 /// </summary>
 internal enum MuteState
 {

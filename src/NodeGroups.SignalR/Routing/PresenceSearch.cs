@@ -3,8 +3,8 @@ using NodeGroups.Channels;
 namespace NodeGroups.SignalR;
 
 /// <summary>
-/// Implements <see cref="IHubPresence{THub}"/> queries: collects the connections of a hub, user or group from all
-/// servers, and answers their queries. Thread-safe.
+/// Implements <see cref="IHubPresence{THub}"/>: collects the connections of a hub, user or group from all servers, and
+/// answers such queries from other servers. Thread-safe.
 /// </summary>
 internal sealed class PresenceSearch(
     ConnectionTable connections, HubChannel channel, ServerList serverList, ServerRequests requests)

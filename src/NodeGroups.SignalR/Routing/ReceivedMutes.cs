@@ -2,11 +2,11 @@ namespace NodeGroups.SignalR;
 
 /// <summary>
 /// Remembers the groups, users and connections for which other SignalR servers have no client, and so want no messages.
-/// Each such <em>mute</em> is a lease of 2 seconds. Thread-safe.
+/// Each such request, a <em>mute</em>, lasts 2 seconds. Thread-safe.
 /// </summary>
 /// <remarks>
-/// The lease starts at the timestamp of the message that caused it, by this server's clock. However late a mute
-/// arrives, it therefore expires before the other server forgets it. Forgetting a mute here costs only traffic.
+/// A mute starts at the timestamp of the message that caused it, by this server's clock. However late a mute arrives,
+/// it therefore expires before the other server forgets it. Forgetting a mute here costs only traffic.
 /// </remarks>
 internal sealed class ReceivedMutes(TimeProvider time)
 {

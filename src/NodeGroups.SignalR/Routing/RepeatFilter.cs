@@ -1,8 +1,9 @@
 namespace NodeGroups.SignalR;
 
 /// <summary>
-/// Estimates, in fixed memory, whether a SignalR server has recently sent to the same route key. Only a repeated key is
-/// worth muting. Not thread-safe.
+/// Estimates, in fixed memory, whether another SignalR server has recently sent this server a message for the same
+/// group, user or connection. Asking a sender to stop unwanted messages (<see cref="Mute"/>) pays off only if they
+/// repeat. Not thread-safe.
 /// </summary>
 /// <param name="window">The milliseconds within which a use counts as a repetition.</param>
 internal sealed class RepeatFilter(long window)

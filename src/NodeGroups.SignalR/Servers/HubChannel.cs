@@ -4,8 +4,8 @@ namespace NodeGroups.SignalR;
 
 /// <summary>The channel through which a SignalR hub exchanges packets with other servers. Thread-safe.</summary>
 /// <remarks>
-/// SignalR creates a backplane before the node starts, so early sends are queued in order until the channel is open. An
-/// early send also starts the node, because the host's startup may be waiting for the send.
+/// SignalR can create a backplane before the node starts, so early sends are queued in order until the channel is open.
+/// An early send also starts the node, because the host's startup may be waiting for the send.
 /// </remarks>
 /// <param name="node">The node.</param>
 /// <param name="hub">The hub's name.</param>

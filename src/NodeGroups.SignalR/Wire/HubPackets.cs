@@ -30,10 +30,10 @@ internal sealed record Delivery(
     long Stamp, RouteKey[] Keys, string[] Excluded, SerializedMessage[] Payloads) : HubPacket;
 
 /// <summary>
-/// Asks a SignalR server to briefly stop sending messages for a route key, because this server has no connection for
-/// the key.
+/// Asks another SignalR server to briefly stop sending messages for a group, user or connection, because this server
+/// has no such client. <see cref="Everything"/> is the exception: it covers all messages, and does not expire.
 /// </summary>
-/// <param name="Key">The key.</param>
+/// <param name="Key">The group, user or connection.</param>
 /// <param name="Stamp">The timestamp of the <see cref="Delivery"/> that caused the mute. The mute starts then.</param>
 internal sealed record Mute(RouteKey Key, long Stamp) : HubPacket
 {
@@ -47,11 +47,12 @@ internal sealed record Mute(RouteKey Key, long Stamp) : HubPacket
 /// <summary>Cancels a <see cref="ClientCall"/> whose caller no longer waits.</summary>
 internal sealed record Cancellation(string InvocationId) : HubPacket;
 
-/// <summary>Notifies a SignalR server that some of its packets were lost, so its requests may get no reply.</summary>
+/// <summary>Notifies another SignalR server that packets from it were lost, so its requests may get no reply.</summary>
 internal sealed record GapNotice : HubPacket;
 
 /// <summary>
-/// A packet that expects an <see cref="Answer"/> with the same ID. ID 0 means that no reply is needed.
+/// A packet between SignalR servers that expects an <see cref="Answer"/> with the same ID. ID 0 means that no reply is
+/// needed.
 /// </summary>
 internal sealed record Request(long Id, HubQuery Query) : HubPacket;
 
@@ -73,7 +74,7 @@ internal sealed record Answer(long Id, bool IsFound) : HubPacket
 /// <summary>The content of a <see cref="Request"/> from one SignalR server to another.</summary>
 internal abstract record HubQuery;
 
-/// <summary>Ends a <see cref="Mute"/>, so that the receiver sends messages for the route key again.</summary>
+/// <summary>Asks another SignalR server to resume the messages that a <see cref="Mute"/> has stopped.</summary>
 internal sealed record Unmute(RouteKey Key) : HubQuery
 {
     /// <summary>
@@ -88,5 +89,5 @@ internal sealed record GroupChange(string ConnectionId, string GroupName, bool I
 /// <summary>Asks a SignalR server to invoke a method of its client, and to reply with the client's result.</summary>
 internal sealed record ClientCall(string ConnectionId, string InvocationId, SerializedMessage[] Payloads) : HubQuery;
 
-/// <summary>Asks a SignalR server to list its connections for a route key.</summary>
+/// <summary>Asks another SignalR server to list its connections: all, or those of a user or group.</summary>
 internal sealed record PresenceQuery(RouteKey Key) : HubQuery;

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>The invariant that each process receives a rumor at most once.</summary>
+/// <summary>The invariant that each simulated process delivers a rumor to its application at most once.</summary>
 internal sealed class AtMostOnceDelivery : IInvariant
 {
     private readonly HashSet<(NodeId Receiver, RumorId Rumor)> _delivered = [];

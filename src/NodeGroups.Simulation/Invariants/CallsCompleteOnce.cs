@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation;
 
 /// <summary>
-/// The invariant that every call completes exactly once, and by its timeout unless the caller is paused.
+/// The invariant that every call completes exactly once, at most a second after its timeout, unless the caller is
+/// paused or has exited.
 /// </summary>
 internal sealed class CallsCompleteOnce : IInvariant
 {

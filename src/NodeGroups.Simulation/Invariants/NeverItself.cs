@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation;
 
 /// <summary>
-/// The invariant that a node never sends to itself or declares itself dead, and never asks a helper to probe that
-/// helper or the node itself.
+/// The invariant that a node never sends to itself or declares itself dead, and never asks another member to probe that
+/// same member or the asking node.
 /// </summary>
 internal sealed class NeverItself : IInvariant
 {

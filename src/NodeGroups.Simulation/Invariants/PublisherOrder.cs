@@ -4,7 +4,7 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation;
 
 /// <summary>
-/// The invariant that a node receives the messages of each origin and topic in the order of publication, unless it has
+/// The invariant that a node delivers the messages of each origin and topic in the order of publication, unless it has
 /// chosen <see cref="MessageOrder.Arrival"/>.
 /// </summary>
 /// <remarks>The guarantee applies to one subscription, so the check restarts when a node leaves the group.</remarks>

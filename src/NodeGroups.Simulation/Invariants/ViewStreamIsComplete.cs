@@ -3,11 +3,12 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation;
 
 /// <summary>
-/// The invariant that a node announces every change of a view: each change leads from one view to the next, and the
-/// last change leads to the current view.
+/// The invariant that a node reports every change of a view to its application: each change leads from one view to the
+/// next, and the last change leads to the current view.
 /// </summary>
 /// <remarks>
-/// Each change raises the version by one. After a node has forgotten a group, the next version only has to be higher.
+/// Each change raises the view's version by one. After a node has forgotten a group, the next version only has to be
+/// higher.
 /// </remarks>
 internal sealed class ViewStreamIsComplete : IInvariant
 {

@@ -1,6 +1,9 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The base class that runs trials of the spread model, one after another, reusing its arrays.</summary>
+/// <summary>
+/// The base class that runs trials (single random runs) of the gossip simulation (<see cref="SpreadModel"/>), one after
+/// another, reusing its arrays.
+/// </summary>
 internal abstract class TrialRunner
 {
     /// <summary>Gets or sets the list that receives the number of informed nodes after each round or unit of time;

@@ -2,7 +2,7 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;
 
-/// <summary>Reports the current group views of one simulated process to the invariants after each input.</summary>
+/// <summary>After each input to a simulated process, reports its changed group views to the invariants.</summary>
 internal sealed class WatchedViews(Simulation simulation, NodeMachine machine)
 {
     private readonly List<(GroupName Group, GroupView? Read)> _views = [];

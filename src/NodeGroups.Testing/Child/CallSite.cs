@@ -4,8 +4,8 @@ using System.Reflection;
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// Finds the application's frames on the current stack, so that a virtual run can show which code did something that
-/// cannot be simulated.
+/// Finds the application's methods on the current stack, so that a test in virtual time can show which code did
+/// something that cannot be simulated.
 /// </summary>
 internal static class CallSite
 {

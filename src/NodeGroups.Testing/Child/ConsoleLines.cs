@@ -2,7 +2,7 @@ using System.Text;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Redirects the console output of a virtual run into its transcript.</summary>
+/// <summary>Redirects the console output of a test run in virtual time into its transcript.</summary>
 /// <remarks>
 /// Output from other threads, such as a console logger's, is dropped because its timing is not deterministic. The
 /// transcript already has the log.

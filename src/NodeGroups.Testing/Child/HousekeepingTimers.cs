@@ -3,8 +3,8 @@ using System.Reflection;
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// Recognizes the real timers that a virtual run tolerates: libraries start them for housekeeping, an application
-/// cannot avoid them, and no result depends on them.
+/// Recognizes the real timers that a test in virtual time tolerates: libraries start them for housekeeping, an
+/// application cannot avoid them, and no result depends on them.
 /// </summary>
 internal static class HousekeepingTimers
 {

@@ -4,7 +4,9 @@ using ThreadState = System.Threading.ThreadState;
 
 namespace NodeGroups.Testing;
 
-/// <summary>A watchdog that detects a hung virtual run from another thread, and explains the cause.</summary>
+/// <summary>
+/// A watchdog that detects, from another thread, that a test run in virtual time hangs, and explains the cause.
+/// </summary>
 /// <remarks>
 /// It counts its own checks and CPU time instead of wall-clock time, so that a busy or suspended machine cannot fail a
 /// run.

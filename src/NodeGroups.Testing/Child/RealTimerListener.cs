@@ -3,8 +3,8 @@ using System.Diagnostics.Tracing;
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// Detects timers of the system clock, which would make a virtual run unrepeatable. Its callback runs on the thread
-/// that starts the timer.
+/// Detects timers of the system clock, which would make a test in virtual time unrepeatable. Its callback runs on the
+/// thread that starts the timer.
 /// </summary>
 internal sealed class RealTimerListener : EventListener
 {

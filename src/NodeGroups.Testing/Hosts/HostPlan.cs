@@ -2,12 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Testing;
 
-/// <summary>Everything that is needed to start a process of a test host.</summary>
+/// <summary>The settings with which a process of a test host is started.</summary>
 /// <param name="Name">The host's name.</param>
 /// <param name="Endpoint">The host's network endpoint.</param>
 /// <param name="Application">Builds the application.</param>
 /// <param name="Seeds">The seed nodes; null for the application's own.</param>
-/// <param name="Random">The generator of this process.</param>
+/// <param name="Random">The random number generator of this process.</param>
 /// <param name="ClockOffset">Returns how far the host's date and time are ahead.</param>
 /// <param name="Disk">The host's files.</param>
 /// <param name="HeapLimit">The size of its heap.</param>

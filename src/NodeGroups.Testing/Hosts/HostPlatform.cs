@@ -8,7 +8,7 @@ namespace NodeGroups.Testing;
 /// that derives from the run's seed.
 /// </summary>
 /// <param name="clock">The clock of the process.</param>
-/// <param name="random">The generator of the process.</param>
+/// <param name="random">The random number generator of the process.</param>
 /// <param name="disk">The host's files.</param>
 /// <param name="world">What all hosts share.</param>
 /// <param name="endpoint">The host's network endpoint, which has the delay of a starved thread pool.</param>

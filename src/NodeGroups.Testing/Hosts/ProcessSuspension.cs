@@ -1,8 +1,8 @@
 namespace NodeGroups.Testing;
 
 /// <summary>Suspends a test host's process while it is paused or dead, by freezing its timers. Thread-safe.</summary>
-/// <param name="world">The world.</param>
-/// <param name="plan">The plan of the process.</param>
+/// <param name="world">What all hosts share.</param>
+/// <param name="plan">The settings of the process.</param>
 /// <param name="clock">The clock of the process.</param>
 internal sealed class ProcessSuspension(World world, HostPlan plan, HostClock clock)
 {

@@ -4,7 +4,7 @@ using NodeGroups.Transport;
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// The unit that a <see cref="Wire"/> delivers: a chunk of frames, or the signal that the connection has closed.
+/// The unit that a <see cref="Wire"/> delivers: a batch of frames, or the signal that the connection has closed.
 /// </summary>
 /// <remarks>
 /// The arrival time <c>Due</c> includes <c>Delay</c>, which is the wait for a slow receiving process.

@@ -1,8 +1,8 @@
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// Simulates the bandwidth of a test host's upload, or of one direction between two zones. Connections share a limit
-/// round-robin, so that a busy one does not block the others. The network's lock guards it.
+/// Simulates the bandwidth of a test host's upload, or of one direction between two zones. Connections share the
+/// bandwidth round-robin, so that a busy one does not block the others. The network's lock guards it.
 /// </summary>
 internal sealed class Uplink(TestNetwork network)
 {

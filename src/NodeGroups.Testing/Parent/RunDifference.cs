@@ -1,6 +1,6 @@
 namespace NodeGroups.Testing;
 
-/// <summary>Compares two virtual runs of the same seed, and explains where they diverge.</summary>
+/// <summary>Compares two test runs in virtual time that had the same seed, and explains where they diverge.</summary>
 internal static class RunDifference
 {
     private const string Advice =

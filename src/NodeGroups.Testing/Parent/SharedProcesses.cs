@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// A pool of child processes that are reused for virtual runs, to speed up the library's own tests. See
+/// A pool of child processes that are reused for test runs in virtual time, to speed up the library's own tests. See
 /// <see cref="RunSettings.ShareSwitch"/>.
 /// </summary>
 internal static class SharedProcesses

@@ -5,7 +5,7 @@ namespace NodeGroups.Testing;
 /// </summary>
 /// <param name="Seed">The seed.</param>
 /// <param name="Elapsed">The time at the end.</param>
-/// <param name="Hash">The hash of all lines and frames.</param>
+/// <param name="Hash">The <see cref="Transcript.Hash"/> at the end.</param>
 /// <param name="Lines">The last lines.</param>
 /// <param name="Failure">The cause of the failure, with its stack; null if the run has passed.</param>
 internal sealed record RunResult(int Seed, TimeSpan Elapsed, ulong Hash, TranscriptLine[] Lines, string? Failure)

@@ -6,8 +6,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// Records a run of a test cluster: its latest lines, and a hash of lines and frames that shows whether two runs were
-/// the same. Thread-safe.
+/// Records a run of a test cluster: its latest lines, and a hash that shows whether two runs were the same. The hash
+/// covers the repeatable lines, and the times and sizes of network frames. Thread-safe.
 /// </summary>
 /// <param name="elapsed">Returns the time since the run started.</param>
 /// <param name="echo">Receives each line at once; null for nothing.</param>

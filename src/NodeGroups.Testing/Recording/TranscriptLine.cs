@@ -3,7 +3,7 @@ namespace NodeGroups.Testing;
 /// <summary>A line of a run's transcript.</summary>
 /// <param name="Number">The line's position in the run, from 0.</param>
 /// <param name="Text">The time, the source and what happened.</param>
-/// <param name="Hash">The hash of the run up to here: of its lines and its frames.</param>
+/// <param name="Hash">The <see cref="Transcript.Hash"/> of the run up to here.</param>
 /// <param name="IsOfLibrary">Whether a node wrote it, and not the application or the scenario.</param>
 /// <param name="Stack">The stack trace of the exception that the line names; null for none.</param>
 /// <param name="EventId">The ID of its log event; 0 if it has none. It is known only in the process of the run.</param>

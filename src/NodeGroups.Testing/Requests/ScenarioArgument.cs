@@ -6,7 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// Serializes a scenario's argument as JSON for the child process, and rejects values that would change.
+/// Serializes a scenario's argument as JSON for the child process, and rejects values that JSON would not preserve.
 /// </summary>
 internal static class ScenarioArgument
 {

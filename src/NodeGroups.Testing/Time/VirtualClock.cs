@@ -1,8 +1,8 @@
 namespace NodeGroups.Testing;
 
 /// <summary>
-/// The clock of a virtual run. Time stands still until <see cref="FireNext"/> advances it to the next timer. Only the
-/// thread that created the clock may use it.
+/// The clock of a test run in virtual time. Time stands still until <see cref="FireNext"/> advances it to the next
+/// timer. Only the thread that created the clock may use it.
 /// </summary>
 /// <param name="onOtherThread">Is called by any other thread that uses the clock.</param>
 internal sealed class VirtualClock(Action onOtherThread) : TimeProvider

@@ -1,6 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The latest change of one key in the distributed cache: a write, a renewal or a removal.</summary>
+/// <summary>
+/// The latest change of one key in the distributed cache: a write, a removal, or a renewal by a read, which postpones
+/// expiry or eviction.
+/// </summary>
 internal sealed class CacheEntry
 {
     /// <summary>The memory of this object, of the headers of key and value, and of its slots in the tables.</summary>

@@ -1,9 +1,11 @@
 namespace NodeGroups.Caching;
 
 /// <summary>Orders the changes of one cache key, so that the last writer wins on every instance.</summary>
-/// <param name="Stamp">The date of the write, or more if its instance had seen a later one.</param>
-/// <param name="Author">A number of the instance that wrote the value, which breaks ties.</param>
-/// <param name="Expiry">The expiry. A renewal must not raise the stamp instead, or it would beat a removal.</param>
+/// <param name="Stamp">The time of the write in UTC ticks, raised above those of the writes that its instance had
+/// seen.</param>
+/// <param name="Author">A random number that stands for the writing instance, and breaks ties.</param>
+/// <param name="Expiry">The expiry. A read that renews the entry raises this, because a higher stamp could beat a
+/// removal.</param>
 internal readonly record struct EntryVersion(long Stamp, ulong Author, EntryExpiry Expiry)
 {
     /// <summary>Returns whether this version supersedes another, regardless of the order of arrival.</summary>

@@ -2,10 +2,12 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>A cutoff that identifies the cache entries that evicted changes may have replaced or removed. An instance
-/// that missed those changes must neither serve nor forward such entries.</summary>
+/// <summary>
+/// A time cutoff for the distributed cache. Changes up to it were evicted before every instance had them, so an
+/// instance that missed them must neither serve nor forward older entries, which may be stale.
+/// </summary>
 /// <param name="ChangedAt">When the youngest of the changes was made.</param>
-/// <param name="Stamp">Their highest stamp; 0 if it is unknown.</param>
+/// <param name="Stamp">The highest <see cref="EntryVersion.Stamp"/> of the changes; 0 if it is unknown.</param>
 internal readonly record struct EvictionHorizon(TimeSpan ChangedAt, long Stamp)
 {
     /// <summary>Gets the latest time at which a lease holder can have renewed a value that the changes

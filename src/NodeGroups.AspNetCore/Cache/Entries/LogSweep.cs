@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Frees the distributed cache's expired and invalidated values, and prunes unneeded tombstones. It processes
-/// one slice of the log at a time, because readers wait meanwhile.</summary>
+/// <summary>
+/// Frees the distributed cache's expired and invalidated values, and prunes unneeded tombstones (entries without a
+/// value). It visits a few thousand entries at a time, because readers wait meanwhile.
+/// </summary>
 internal sealed class LogSweep(EntryLog log)
 {
     private readonly List<CacheEntry> _needless = [];

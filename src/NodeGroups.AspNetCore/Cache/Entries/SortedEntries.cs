@@ -2,8 +2,10 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Caching;
 
-/// <summary>A sorted list of cache entries, ordered by time of change and then by log position. It is stored in short
-/// segments, so that inserts and removals stay fast in a large cache.</summary>
+/// <summary>
+/// A list of the distributed cache's entries, sorted by arrival (log position), or by time of change and then arrival.
+/// It is stored in short segments, so that inserts and removals stay fast in a large cache.
+/// </summary>
 /// <param name="isByAge">Whether <see cref="CacheEntry.ChangedAt"/> counts. If not, only the position does.</param>
 internal sealed class SortedEntries(bool isByAge)
 {

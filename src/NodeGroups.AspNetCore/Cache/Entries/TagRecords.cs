@@ -5,7 +5,7 @@ namespace NodeGroups.Caching;
 /// <remarks>Evicting a record would make stale values valid again. So old records are replaced by a <em>watermark</em>:
 /// an entry that counts as the removal of every tag up to its timestamp. It replicates like any entry, so an instance
 /// that lacks a record gets the watermark instead.</remarks>
-/// <param name="logLimit">The limit of the whole log.</param>
+/// <param name="logLimit">The cache's memory limit.</param>
 internal sealed class TagRecords(long logLimit)
 {
     /// <summary>The records that can be forgotten.</summary>

@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Decides whether an instance that is shutting down must keep waiting for a successor to acknowledge all
-/// entries of its distributed cache.</summary>
+/// <summary>
+/// Decides whether this instance, at shutdown, must keep waiting for another instance (a successor) to acknowledge all
+/// entries of its distributed cache.
+/// </summary>
 /// <param name="copy">This instance's copy.</param>
 /// <param name="roster">The other instances.</param>
 /// <param name="since">When the hand-over started.</param>

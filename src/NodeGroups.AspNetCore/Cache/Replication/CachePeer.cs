@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The replication state for one other instance of the distributed cache: how far each side has read the
-/// other's changes, and the lease in each direction.</summary>
+/// <summary>
+/// The replication state for one other instance of the distributed cache: how far each side has read the other's
+/// changes, and how long each side's writes wait for the other (the leases).
+/// </summary>
 internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICacheHost host, TimeSpan metAt)
 {
     private readonly TimeSpan _metAt = metAt;

@@ -1,9 +1,12 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Tracks the phase after startup or a process pause in which the distributed cache finds the other instances
-/// before it serves again.</summary>
-/// <remarks>The membership view may be incomplete, so instances that peers list in their pages are awaited
-/// too.</remarks>
+/// <summary>
+/// Tracks the phase after startup or a process pause in which this instance's distributed cache looks for the other
+/// instances, and serves nothing until it has their changes or stops waiting for them.
+/// </summary>
+/// <remarks>
+/// The membership view may be incomplete, so the cache also waits for instances that peers name in their responses.
+/// </remarks>
 internal sealed class CacheRecovery
 {
     /// <summary>Each instance is awaited only once, or an instance that only others can reach would be awaited

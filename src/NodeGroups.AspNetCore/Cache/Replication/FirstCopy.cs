@@ -1,13 +1,16 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Builds one page of the initial copy of the distributed cache that a new instance fetches.</summary>
+/// <summary>
+/// Builds one response (a page) for a new instance that is fetching its initial copy of the distributed cache from this
+/// instance, the source.
+/// </summary>
 /// <remarks>The source may exit during the copy, so the most important entries go first. A forward pass sends removals,
 /// records of removed tags, and all changes since the copy started. A backward pass sends the rest, newest
 /// first.</remarks>
 /// <param name="log">The source's log.</param>
 /// <param name="page">The page to fill.</param>
-/// <param name="pull">The pull, which has a <see cref="Pull.CopyCursor"/>.</param>
-/// <param name="isKnown">Tells whether the follower has an entry from another source.</param>
+/// <param name="pull">The request, which has a <see cref="Pull.CopyCursor"/>.</param>
+/// <param name="isKnown">Tells whether the new instance already has an entry.</param>
 internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<CacheEntry, bool> isKnown)
 {
     private CopyCursor _cursor =

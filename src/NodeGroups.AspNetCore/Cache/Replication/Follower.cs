@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Tracks which changes of the distributed cache one peer has acknowledged, and chooses the changes for the
-/// next page that it fetches from this instance.</summary>
+/// <summary>
+/// Tracks which changes of the distributed cache one peer has acknowledged, and chooses the changes for this instance's
+/// next response to that peer.
+/// </summary>
 internal sealed class Follower(CacheCopy copy, int pageBytes)
 {
     private readonly Dictionary<NodeId, long> _known = [];

@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>The read lease that this instance's distributed cache has granted to a peer. While the lease is binding, no
-/// local write returns before that peer has it.</summary>
+/// <summary>
+/// The promise (a lease) that writes to this instance's distributed cache wait, for a limited time, until one peer has
+/// acknowledged them. That peer can thus serve reads from its own copy.
+/// </summary>
 internal sealed class GrantedLease(ICacheHost host)
 {
     private TimeSpan _end;

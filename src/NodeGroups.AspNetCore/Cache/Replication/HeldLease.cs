@@ -2,9 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The read lease that this instance's distributed cache holds from a peer. While it is valid, no write of
-/// that peer returns before this instance has it. Without a valid lease, <see cref="PeerRelevance"/> decides what
-/// callers wait for.</summary>
+/// <summary>
+/// A peer's promise (a lease) that, for a limited time, its writes to the distributed cache return only after this
+/// instance has them. Without a valid lease, <see cref="PeerRelevance"/> decides what local callers wait for.
+/// </summary>
 /// <param name="host">Tells whether this process lags.</param>
 /// <param name="metAt">When the peer was met. From then on, its writes wait as if it had granted a lease.</param>
 internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)

@@ -2,8 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>Gives the distributed cache's state machine (<see cref="CacheMachine"/>) the date and the membership, and
-/// lets it wake waiting tasks. No member may call back into the machine.</summary>
+/// <summary>
+/// The environment of the distributed cache's state machine (<see cref="CacheMachine"/>). It supplies the date, the
+/// membership view and this process's lag, and starts and wakes the replication tasks. An implementation must not call
+/// back into the machine.
+/// </summary>
 internal interface ICacheHost
 {
     /// <summary>Gets the application's date in ticks. It determines timestamps and expiry, but not leases.</summary>

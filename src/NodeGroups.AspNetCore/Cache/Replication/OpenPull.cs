@@ -2,12 +2,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>A request for changes of the distributed cache (a pull) that this instance has sent and that is in
-/// flight.</summary>
+/// <summary>
+/// A request for the distributed cache's latest changes (a pull) that this instance has sent to a peer, and whose
+/// response is pending.
+/// </summary>
 /// <param name="Peer">Its receiver.</param>
 /// <param name="Request">Its content.</param>
-/// <param name="Number">Its number among all pulls of this instance, with which tickets are compared.</param>
-/// <param name="SentAt">The time from which a lease counts.</param>
+/// <param name="Number">Its sequence number at this instance, which shows whether it was sent after a read or write
+/// started to wait.</param>
+/// <param name="SentAt">When it was sent. A <see cref="HeldLease"/> from the response counts from then.</param>
 internal sealed record OpenPull(CachePeer Peer, Pull Request, long Number, TimeSpan SentAt)
 {
     /// <summary>Returns whether an outcome shows that this instance is serving without a peer that is evidently
@@ -19,7 +22,7 @@ internal sealed record OpenPull(CachePeer Peer, Pull Request, long Number, TimeS
         : outcome.Result == CallResult.TimedOut && Peer.Follower.PulledAt > SentAt && !Peer.MayBeStarting(SentAt));
 }
 
-/// <summary>The result of a request for a peer's cache changes: a page or a failure.</summary>
+/// <summary>The result of a request for a peer's changes to the distributed cache: a response or a failure.</summary>
 /// <param name="Page">The response; null if there is none, or it is unreadable.</param>
 /// <param name="Result">The result of the call.</param>
 /// <param name="IsPortClosed">Whether no process listens at the peer's address.</param>

@@ -3,7 +3,7 @@ namespace NodeGroups.Caching;
 /// <summary>Fills one replication response (a page) of the distributed cache with entries, up to its size
 /// limit.</summary>
 /// <param name="copy">This instance's copy.</param>
-/// <param name="size">The size of the follower's pages.</param>
+/// <param name="size">The size limit for the receiving instance.</param>
 /// <param name="now">The uptime.</param>
 /// <param name="maySplitAny">Whether any value may be split across pages. Older versions expect that only of a page's
 /// first value.</param>

@@ -1,10 +1,14 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Adapts the size of the distributed cache's replication responses (pages) to one peer's bandwidth, so that
-/// each arrives well within a lease.</summary>
-/// <remarks>On a low-bandwidth link, full pages would time out and be resent forever, which looks like a partition. But
-/// smaller pages do not help a distant or slow peer. So a slow page is followed by a tiny probe page, and only the
-/// difference counts: 600 ms and 100 ms mean 500 ms of transfer.</remarks>
+/// <summary>
+/// Adapts the size of the distributed cache's replication responses (pages) to one peer's bandwidth, so that each
+/// arrives well before its request times out.
+/// </summary>
+/// <remarks>
+/// On a low-bandwidth link, full pages would time out and be resent forever, which looks like a partition. But smaller
+/// pages do not help a distant or slow peer. So a slow page is followed by a tiny probe page, and only the difference
+/// counts: if they take 600 ms and 100 ms, the transfer took 500 ms.
+/// </remarks>
 /// <param name="maxBytes">The size on a fast link.</param>
 internal sealed class PageSizeController(int maxBytes)
 {

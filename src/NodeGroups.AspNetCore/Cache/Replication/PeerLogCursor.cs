@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Tracks how far this instance has read one peer's log of cache changes, and merges the pages from that peer
-/// into the local copy.</summary>
+/// <summary>
+/// Tracks how far this instance has read one peer's changes to the distributed cache, and merges that peer's responses
+/// (pages) into the local copy.
+/// </summary>
 internal sealed class PeerLogCursor(CacheCopy copy)
 {
     /// <summary>The entry whose value has arrived up to <see cref="_offset"/>.</summary>

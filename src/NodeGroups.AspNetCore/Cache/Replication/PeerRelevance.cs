@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>Decides whether operations on the distributed cache wait for a peer while this instance has no valid lease
-/// from it.</summary>
+/// <summary>
+/// Whether operations on the distributed cache wait for a peer while that peer does not promise to deliver its writes
+/// here first (see <see cref="HeldLease"/>).
+/// </summary>
 internal enum PeerRelevance
 {
     /// <summary>The peer's last page granted a lease, or the peer joined later. If it falls silent, callers do not

@@ -2,8 +2,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Caching;
 
-/// <summary>The other instances of the distributed cache. It adds, awaits, abandons and removes them, and decides from
-/// their leases whether a read may be served and a write may return.</summary>
+/// <summary>
+/// Tracks the other instances of the distributed cache, and which of them this instance waits for. It decides whether a
+/// read may be served and a write may return (see <see cref="HeldLease"/> and <see cref="GrantedLease"/>).
+/// </summary>
 internal sealed class PeerRoster(CacheCopy copy, int pageBytes, ICacheHost host)
 {
     /// <summary>The ticket (see <see cref="CacheMachine.TakeTicket"/>) of a caller that has not waited, for which only

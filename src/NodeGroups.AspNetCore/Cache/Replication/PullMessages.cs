@@ -6,8 +6,8 @@ namespace NodeGroups.Caching;
 /// acknowledges the changes received so far.</summary>
 /// <param name="Cursor">The position in the responder's log up to which the requester needs nothing.</param>
 /// <param name="Offset">The bytes already received of the value at the next position.</param>
-/// <param name="IsInStep">Whether the last page was complete. If not, both sides list all writers, and the response is
-/// immediate.</param>
+/// <param name="IsInStep">Whether the last response reached the end of that log, and still counts. If not, both sides
+/// list their progress for all writing instances, and the response is immediate.</param>
 /// <param name="IsLeaving">Whether the requester is shutting down.</param>
 /// <param name="Known">The requester's progress for each writer.</param>
 internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeaving, IReadOnlyList<WriterProgress> Known)
@@ -22,17 +22,20 @@ internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeavi
     public bool HasLeaseOf(NodeId writer) => Known.Any(progress => progress.HasLease && progress.Writer == writer);
 }
 
-/// <summary>One element of the distributed cache's version vector: how many of one writer's changes an instance
-/// has.</summary>
+/// <summary>
+/// One element of the distributed cache's version vector: how many of one writing instance's changes another instance
+/// has.
+/// </summary>
 /// <param name="Writer">The writer.</param>
 /// <param name="Number">The number up to which the instance has them.</param>
-/// <param name="HasLease">In a pull, whether the requester will get further changes from the writer itself.</param>
+/// <param name="HasLease">In a request (<see cref="Pull"/>), whether the requester will get further changes from the
+/// writer itself.</param>
 internal readonly record struct WriterProgress(NodeId Writer, long Number, bool HasLease = false);
 
 /// <summary>A batch of changes of the distributed cache, sent in response to a <see cref="Pull"/>.</summary>
 /// <param name="Parts">The changes.</param>
 /// <param name="Cursor">The cursor for the next pull.</param>
-/// <param name="IsComplete">Whether the page reaches the end of the log.</param>
+/// <param name="IsComplete">Whether the batch reaches the end of the responder's changes.</param>
 internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool IsComplete)
 {
     /// <summary>Gets whether the page grants a lease: the requester has all writes that have returned, and later writes
@@ -85,15 +88,20 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
         : Evicted.Select(one => new EvictedChanges(one.Writer, one.Number, new EvictionHorizon(sentAt - one.Age, one.Stamp)));
 }
 
-/// <summary>The wire form of <see cref="EvictedChanges"/>: what a cache has evicted of one writer's changes.</summary>
+/// <summary>
+/// The wire form of <see cref="EvictedChanges"/>: what a copy of the distributed cache has evicted of one instance's
+/// changes.
+/// </summary>
 internal readonly record struct EvictedPart(NodeId Writer, long Number, TimeSpan Age, long Stamp)
 {
     public static EvictedPart Of(EvictedChanges changes, TimeSpan now) =>
         new(changes.Writer, changes.Number, now - changes.Horizon.ChangedAt, changes.Horizon.Stamp);
 }
 
-/// <summary>The wire form of a <see cref="CacheEntry"/>, or of a fragment of one that spans pages. A tombstone has a
-/// null length.</summary>
+/// <summary>
+/// The wire form of a <see cref="CacheEntry"/>, or of a fragment of one that spans several responses. A removed or
+/// expired entry has a null length.
+/// </summary>
 internal readonly record struct EntryPart(
     string Key,
     EntryVersion Version,

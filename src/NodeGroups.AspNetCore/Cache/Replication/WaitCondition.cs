@@ -1,7 +1,9 @@
 namespace NodeGroups.Caching;
 
-/// <summary>What a read or write of the distributed cache must wait for, so that it misses no write of one
-/// peer.</summary>
+/// <summary>
+/// What a read or write of the distributed cache must wait for, so that it sees the completed writes of one particular
+/// peer.
+/// </summary>
 internal enum WaitCondition
 {
     /// <summary>This instance holds the peer's lease, or the peer is frozen, dead or partitioned.</summary>

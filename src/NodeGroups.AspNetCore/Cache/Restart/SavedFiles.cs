@@ -6,9 +6,11 @@ namespace NodeGroups.Caching;
 
 /// <summary>Manages the files in which the last instance saves the distributed cache: the entries, and an empty
 /// <em>seal</em> file without which they are invalid.</summary>
-/// <remarks>Saved entries are stale once another instance has run. The seal is written before the cache closes, and
-/// every startup deletes both files, so even a startup during the save invalidates it. Both look like old seed files,
-/// so that versions up to 0.1.2338 delete them too.</remarks>
+/// <remarks>
+/// Saved entries are stale once another instance has run. The seal is written before the cache closes, and every
+/// startup deletes both files, so even a startup during the save invalidates the entries. Both look like outdated files
+/// of the seeds folder, so that versions up to 0.1.2338 delete them too.
+/// </remarks>
 internal sealed class SavedFiles
 {
     private static readonly DateTimeOffset s_longAgo = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);

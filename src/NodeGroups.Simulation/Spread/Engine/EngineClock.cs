@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// The virtual clock and event queue of an <see cref="EngineTrial"/>. It converts between the model's ticks and the
-/// time that strategies see.
+/// The virtual clock and event queue of a gossip simulation (<see cref="EngineTrial"/>). It converts between the
+/// model's ticks and the time that strategies see.
 /// </summary>
 internal sealed class EngineClock(TimeSpan meanLatency)
 {

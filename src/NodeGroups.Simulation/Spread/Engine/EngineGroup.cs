@@ -3,8 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// The membership of the simulated group in an <see cref="EngineTrial"/>, in which all nodes have the same view. It
-/// also holds the trial's random number generator.
+/// The membership of the simulated group in a gossip simulation (<see cref="EngineTrial"/>), in which all nodes have
+/// the same view. It also holds the trial's random number generator.
 /// </summary>
 internal sealed class EngineGroup(SpreadOptions options)
 {

@@ -4,7 +4,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// The network of an <see cref="EngineTrial"/>. It counts messages, and applies upload limits, latency and loss.
+/// The network of a gossip simulation (<see cref="EngineTrial"/>). It counts messages, and applies upload limits,
+/// latency and loss.
 /// </summary>
 internal sealed class EngineNetwork
 {

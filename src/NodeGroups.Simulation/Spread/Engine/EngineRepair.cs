@@ -5,8 +5,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Simulates repair (anti-entropy) for all nodes of an <see cref="EngineTrial"/>, with the protocol's own digest
-/// schedule and list of missing rumors.
+/// Simulates repair (anti-entropy) for all nodes of a gossip simulation (<see cref="EngineTrial"/>), with the
+/// protocol's own digest schedule and list of missing rumors.
 /// </summary>
 internal sealed class EngineRepair(
     SpreadOptions options, EngineClock clock, EngineGroup group, EngineRumors rumors, EngineNetwork network)

@@ -4,10 +4,13 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Tracks the rumors of an <see cref="EngineTrial"/>: their IDs, the nodes that have them, and their results.
+/// Tracks the rumors of a gossip simulation (<see cref="EngineTrial"/>): their IDs, the nodes that have them, and their
+/// results.
 /// </summary>
-/// <remarks>The latest 64 are retained, each in the slot of its number modulo 64. A node has one bit for each
-/// slot.</remarks>
+/// <remarks>
+/// The latest 64 are retained, each in the <see cref="RumorSlot"/> of its number modulo 64. One bit per node and slot
+/// says whether the node has the rumor.
+/// </remarks>
 internal sealed class EngineRumors(SpreadOptions options, EngineGroup group, EngineClock clock)
 {
     private readonly RumorSlot?[] _slots = new RumorSlot?[SpreadEngineOptions.RetainedRumorsLimit];

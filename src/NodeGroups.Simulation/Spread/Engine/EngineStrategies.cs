@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Holds the gossip strategy of each node in an <see cref="EngineTrial"/>, and acts as the <see cref="IGossipContext"/>
-/// of whichever strategy is being called.
+/// Holds the gossip strategy of each node in a gossip simulation (<see cref="EngineTrial"/>), and acts as the
+/// <see cref="IGossipContext"/> of whichever strategy is being called.
 /// </summary>
 internal sealed class EngineStrategies(
     SpreadOptions options, EngineClock clock, EngineGroup group, EngineRumors rumors, EngineNetwork network,

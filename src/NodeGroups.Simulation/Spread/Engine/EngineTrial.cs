@@ -3,8 +3,9 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Runs trials of the spread model with real <see cref="IGossipStrategy"/> code and repair, in virtual time. The nodes'
-/// state is kept in packed arrays, so that a trial can have millions of nodes.
+/// Runs trials (single random runs) of the gossip simulation (<see cref="SpreadModel"/>) with real
+/// <see cref="IGossipStrategy"/> code and optional repair, in virtual time. The nodes' state is kept in packed arrays,
+/// so that a trial can have very many nodes.
 /// </summary>
 internal sealed class EngineTrial : TrialRunner
 {

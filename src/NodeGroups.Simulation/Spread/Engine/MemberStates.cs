@@ -1,8 +1,8 @@
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Stores the 64 bits of state that a node's strategy can keep for each member, for all nodes of a trial. A node's
-/// first eight members are in packed arrays, and further members in a dictionary.
+/// Stores the 64 bits of state that a node's gossip strategy can keep for each member, for all nodes of an
+/// <see cref="EngineTrial"/>. A node's first eight members are in packed arrays, and further members in a dictionary.
 /// </summary>
 internal sealed class MemberStates(int nodes)
 {

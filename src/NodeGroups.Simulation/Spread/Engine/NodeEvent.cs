@@ -1,12 +1,15 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>A message or timer that is scheduled for one node of an <see cref="EngineTrial"/>.</summary>
+/// <summary>
+/// A message or timer that is scheduled for one node of a gossip simulation (<see cref="EngineTrial"/>).
+/// </summary>
 /// <param name="Kind">The kind of event.</param>
 /// <param name="Control">The <see cref="GossipMessageKind"/> of a control message.</param>
-/// <param name="Hops">The hops of the rumor.</param>
+/// <param name="Hops">The hops of the rumor. For a digest, 1 if it cannot lead to a repair at its sender.</param>
 /// <param name="Target">The node.</param>
 /// <param name="Source">The sender; the node itself when there is none.</param>
-/// <param name="Rumor">The rumor's number, or −1. For a digest or pull, the latest rumor when it was sent.</param>
+/// <param name="Rumor">The rumor's number, or −1. For a digest or a request for payloads (a pull), the latest rumor
+/// when it was sent.</param>
 /// <param name="Value">The strategy's own value. For a digest or pull, a bit mask of rumor slots.</param>
 internal readonly record struct NodeEvent(
     NodeEventKind Kind, byte Control, ushort Hops, int Target, int Source, int Rumor, ulong Value)

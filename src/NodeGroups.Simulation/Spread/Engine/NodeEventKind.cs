@@ -1,6 +1,6 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The kinds of <see cref="NodeEvent"/> in the spread model.</summary>
+/// <summary>The kinds of <see cref="NodeEvent"/> in the gossip simulation (<see cref="SpreadModel"/>).</summary>
 internal enum NodeEventKind : byte
 {
     /// <summary>The node publishes the next rumor.</summary>

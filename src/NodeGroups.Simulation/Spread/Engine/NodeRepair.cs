@@ -3,7 +3,10 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The repair state of one node in the spread model: its digest schedule and its missing rumors.</summary>
+/// <summary>
+/// The repair state of one node in the gossip simulation (<see cref="SpreadModel"/>): its digest schedule and its
+/// missing rumors.
+/// </summary>
 internal sealed class NodeRepair
 {
     private readonly GossipSettings _settings;

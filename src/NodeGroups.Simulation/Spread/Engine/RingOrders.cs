@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// The rings (pseudo-random orders of all members) that the nodes of an <see cref="EngineTrial"/> share. Each ring is
-/// generated on first use.
+/// The rings (pseudo-random orders of all members) that the nodes of a gossip simulation (<see cref="EngineTrial"/>)
+/// share. Each ring is generated on first use.
 /// </summary>
 /// <remarks>
 /// A real node computes its rings from hashes of the IDs. Shuffling is equivalent and faster. When members are removed,

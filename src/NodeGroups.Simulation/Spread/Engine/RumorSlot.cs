@@ -1,6 +1,8 @@
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>The state and statistics of one retained rumor across all nodes of an <see cref="EngineTrial"/>.</summary>
+/// <summary>
+/// The state and statistics of one retained rumor across all nodes of a gossip simulation (<see cref="EngineTrial"/>).
+/// </summary>
 internal sealed class RumorSlot(int nodes)
 {
     private readonly int[] _sends = new int[nodes];

@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Runs trials of the spread model in continuous time. One rumor spreads by push, rings, pull or broadcast, with random
-/// latencies and without repair.
+/// Runs trials of the gossip simulation (<see cref="SpreadModel"/>) in continuous time. One rumor spreads by push,
+/// rings, pull or broadcast, with random latencies and without repair.
 /// </summary>
 /// <remarks>
 /// An event is packed into 64 bits: 2 for its kind, 14 for the hops, and 24 for each of two nodes. A message that is

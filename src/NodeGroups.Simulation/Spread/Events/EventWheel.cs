@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>A timing wheel that holds the pending events of one trial, in a deterministic order.</summary>
+/// <summary>A timing wheel that holds the pending events of a gossip simulation, in a deterministic order.</summary>
 /// <remarks>
 /// The wheel has a FIFO list for each of the next 4,096 ticks, so nothing is sorted. Later events wait in an overflow
 /// list. That list is scanned once per rotation, and its events are appended to the lists of their ticks.

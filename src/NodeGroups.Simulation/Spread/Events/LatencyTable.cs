@@ -4,8 +4,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Draws random latencies, in ticks, for the spread model. For speed, it looks them up in a table of 65,536 quantiles
-/// (inverse transform sampling).
+/// Draws random latencies, in ticks, for the gossip simulation (<see cref="SpreadModel"/>). For speed, it looks them up
+/// in a table of 65,536 quantiles (inverse transform sampling).
 /// </summary>
 internal sealed class LatencyTable
 {

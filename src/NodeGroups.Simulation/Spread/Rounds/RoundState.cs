@@ -3,8 +3,9 @@ using System.Runtime.CompilerServices;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Tracks which nodes have the rumor in a trial of the spread model. Node 0 is the origin, and nodes from
-/// <see cref="Live"/> on are dead. Targets are drawn uniformly, so it does not matter which nodes are dead.
+/// Tracks which nodes have the rumor in a trial of the gossip simulation (<see cref="SpreadModel"/>). Node 0 is the
+/// origin, and nodes from <see cref="Live"/> on are dead. Targets are drawn uniformly, so it does not matter which
+/// nodes are dead.
 /// </summary>
 /// <remarks>
 /// Dead nodes start as informed, so that pushing needs no check for them. <see cref="Order"/> has a spare element,

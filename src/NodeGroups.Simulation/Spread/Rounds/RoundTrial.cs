@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Runs trials of the spread model in synchronous rounds, with one rumor and one <see cref="RoundKernel"/>.
+/// Runs trials of the gossip simulation (<see cref="SpreadModel"/>) in synchronous rounds, with one rumor and one
+/// <see cref="RoundKernel"/>.
 /// </summary>
 internal sealed class RoundTrial : TrialRunner
 {

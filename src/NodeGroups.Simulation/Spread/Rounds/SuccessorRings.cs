@@ -2,10 +2,13 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation.Spread;
 
-/// <summary>Stores each node's successor on several random rings, for the ring strategy of the spread model.</summary>
+/// <summary>
+/// Stores each node's successor on several random rings, for the ring strategy of the gossip simulation
+/// (<see cref="SpreadModel"/>).
+/// </summary>
 /// <remarks>
-/// With one ring for every other node, nothing is drawn. Each node then has all others as successors, because a real
-/// node with that fan-out sends to all.
+/// If there are as many rings as other nodes, they are not random: each node gets all others as successors, because a
+/// real node with that fan-out sends to all.
 /// </remarks>
 internal sealed class SuccessorRings(int nodes, int rings)
 {

@@ -3,7 +3,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Simulation.Spread;
 
 /// <summary>
-/// Draws distinct random gossip targets for a sender in the spread model, uniformly among the other nodes.
+/// Draws distinct random gossip targets for a sender in the gossip simulation (<see cref="SpreadModel"/>), uniformly
+/// among the other nodes.
 /// </summary>
 internal sealed class TargetDraw(int nodes, int fanout)
 {
