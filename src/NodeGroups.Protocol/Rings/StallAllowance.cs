@@ -19,7 +19,7 @@ internal struct StallAllowance()
     private const int StallRate = 2 * 1024 * 1024;
 
     /// <summary>A request and its acknowledgement pass through the queue of a starved pool several times.</summary>
-    private const int StandstillsPerReceipt = 3;
+    private const int StandstillsPerAck = 3;
 
     /// <summary>By how much a steady stream may exceed its measured rate.</summary>
     private const int RateMargin = 2;
@@ -65,7 +65,7 @@ internal struct StallAllowance()
         }
 
         _longestStandstill = TimeSpan.Max(_longestStandstill, standstill);
-        IsLinkFree &= delay < TimeSpan.Max(MemberWindow.QueueDelay / 2, StandstillsPerReceipt * FindStall(standstill));
+        IsLinkFree &= delay < TimeSpan.Max(MemberWindow.QueueDelay / 2, StandstillsPerAck * FindStall(standstill));
     }
 
     private readonly TimeSpan FindStall(TimeSpan standstill) => TimeSpan.Max(standstill, _longestStandstill) - MemberWindow.QueueDelay;

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.SignalR;
 namespace NodeGroups.SignalR.Tests;
 
 /// <summary>The bytes of notes and the names of channels, which servers of different versions share.</summary>
-internal sealed class NoteFormatTests
+internal sealed class HubPacketFormatTests
 {
     private static readonly SerializedMessage[] s_payloads = [new("j", new byte[] { 0xAB })];
     private static readonly RouteKey s_key = RouteKey.Group("é");
