@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The release check: does all hold that the manual and the releases promise? It runs what is too long for .ci/run, and
-# repeats none of that gate's tests, so a release needs both. The logs go to artifacts/release-check.
+# repeats none of the tests of CI, so a release needs both. The logs go to artifacts/release-check.
 # Usage: eng/check-release.sh [--list] [--allow-skipped] [GROUP_OR_STAGE...]
 # shellcheck disable=SC2317 # a stage's function is called by its name
 cd "$(dirname "$0")/.." || exit 1
@@ -56,7 +56,7 @@ platforms machines     the test command of the README in a clean clone on one co
 platforms net11        the CLI, the tests of our assumptions and the test command of the README on .NET 11
 platforms windows      the quick tests of the core, the tool, the conventions and the deployment under Wine, but for TLS
 platforms loopback     the quick tests where loopback has only 127.0.0.1, as on macOS
-platforms frameworks   the integrations with other versions of their frameworks than the gate has
+platforms frameworks   the integrations with other versions of their frameworks than CI has
 programs  planted-bugs each campaign finds its first planted bug
 programs  experiments  a short run of each experiment
 programs  benchmarks   a short run of each benchmark
@@ -249,7 +249,7 @@ check_frameworks() {
   # In CI, YARP brings a later version than the oldest that we accept.
   test_with NodeGroups.AspNetCore.Tests 'Discovery|BusyService|OfferedPort' -p:DiscoveryVersion=10.0.0
 
-  # SignalR comes with the runtime. The gate has the installed one.
+  # SignalR comes with the runtime. CI has the installed one.
   test_with NodeGroups.SignalR.Tests 'TestCategory!=Slow|TestCategory=Twin' \
     -p:UseCurrentRuntimeIdentifier=true -p:SelfContained=true -p:RuntimeFrameworkVersion=10.0.0
 }

@@ -12,11 +12,11 @@ permissions:
   contents: read
 
 jobs:
-  gate:
+  ci:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      # The gate builds the released commits, so it needs the whole history.
+      # CI builds the released commits, so it needs the whole history.
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0
@@ -26,8 +26,8 @@ jobs:
         with:
           global-json-file: global.json
 
-      # As root, the gate installs what it lacks. The runner's image has Chrome.
-      - name: Run the gate
+      # As root, CI installs what it lacks. The runner's image has Chrome.
+      - name: Run CI
         run: |
           sudo git config --system --add safe.directory "$PWD"
           sudo --preserve-env env "PATH=$PATH" HOME=/root NODEGROUPS_BROWSER="$(command -v google-chrome)" bash .ci/run

@@ -10,7 +10,7 @@ namespace NodeGroups.Deployment.Tests;
 /// <summary>Does what the Dockerfile says, without Docker: copies the sample and the packages into an empty
 /// folder, publishes there, and starts the program.</summary>
 [Category("Slow")]
-[Category("ReleaseCheck")] // It compiles the library again, which takes too long for the gate.
+[Category("ReleaseCheck")] // It compiles the library again, which takes too long for CI.
 public sealed class ImageTests
 {
     private const string Listening = "Now listening on: ";
