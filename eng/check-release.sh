@@ -51,7 +51,7 @@ packages  aspire       the Aspire sample, and the traces in its dashboard
 packages  testing      the package NodeGroups.Testing in a new test project
 packages  blazor       the Blazor template of the SDK, with our lines, on three hosts of a test cluster
 packages  feeds        a restore on a machine with two package sources
-packages  workflow     actionlint
+packages  workflow     the workflows for CI and for a release, with actionlint
 platforms machines     the test command of the README in a clean clone on one core, after which no process may be left
 platforms net11        the CLI, the tests of our assumptions and the test command of the README on .NET 11
 platforms windows      the quick tests of the core, the tool, the conventions and the deployment under Wine, but for TLS
@@ -500,7 +500,7 @@ check_workflow() {
     has_program micromamba || skip 'It needs actionlint, or micromamba to fetch it.'
     micromamba create -y -p "$work/actionlint" -c conda-forge actionlint
   fi
-  PATH=$PATH:$work/actionlint/bin actionlint
+  PATH=$PATH:$work/actionlint/bin actionlint .github/workflows/*.yml
 }
 
 check_testing() {
