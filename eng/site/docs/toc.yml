@@ -26,6 +26,7 @@
 - href: monitoring.md
 - href: command.md
 - href: upgrading.md
+- href: compatibility.md
 - name: Advanced
 - href: channels.md
 - href: services.md
