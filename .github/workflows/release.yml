@@ -74,7 +74,7 @@ jobs:
       - name: Check the version of the packages
         run: |
           for package in artifacts/packages/*.nupkg; do
-            if [[ $package != *".${GITHUB_REF_NAME#v}.nupkg" ]]; then
+            if [[ $package != *[[:alpha:]]".${GITHUB_REF_NAME#v}.nupkg" ]]; then
               echo "::error::$package does not have the version of the tag $GITHUB_REF_NAME."
               exit 1
             fi
