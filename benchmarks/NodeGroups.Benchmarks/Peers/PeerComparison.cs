@@ -14,7 +14,6 @@ internal static class PeerComparison
         ("plumtree", static () => new NodeGroupsSpread("plumtree")),
         ("tree", static () => new NodeGroupsSpread("tree")),
         ("NetMQ", static () => new NetMqSpread()),
-        ("DotNext", static () => new DotNextSpread()),
     ];
 
     private static readonly (string Name, Func<ICallSystem> Create)[] s_calling =
