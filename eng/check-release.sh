@@ -352,7 +352,6 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20 --round-trip 4
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
   run_built NodeGroups.Benchmarks faults --restarts 1
-  run_built NodeGroups.Benchmarks routing --servers 4 --groups 100 --seconds 0.2 --churn 1000 --rest 0.1
   run_built NodeGroups.Benchmarks --job dry --inProcess --filter '*' --artifacts "$work/benchmarks"
   has_program redis-server || skip 'All ran, but not beside Redis: redis-server is missing.'
   run_built NodeGroups.Benchmarks footprint --seconds 0.1

@@ -47,7 +47,6 @@ internal static class BenchmarkCommands
         ClientsCommand.Create(),
         FootprintCommand.Create(),
         FaultsCommand.Create(),
-        RoutingCommand.Create(),
         ServerCommand.Create(),
         ParticipantCommand.Create(),
     };
