@@ -87,7 +87,7 @@ internal sealed record SpreadRun(string Name, string? Mode, SpreadOptions Option
         new(plan.EagerReliability, plan.EagerCoverage, 0, plan.Rounds, plan.PayloadSendsPerNode);
 
     /// <summary>Gets what auto plans here.</summary>
-    public GossipPlan Plan()
+    private GossipPlan Plan()
     {
         SpreadEngineOptions engine = Options.Engine;
         GossipConditions conditions = new()

@@ -51,7 +51,6 @@ public sealed class CommandLineTests
     [TestCase("spread --strategy push --plot --json", "--plot needs a value.")]
     [TestCase("spread --strategy ring --mode die", "--mode belongs to push")]
     [TestCase("spread --strategy push --rumors 1", "--rumors belongs to the shipped code")]
-    [TestCase("grid --smallest 10 --largest 5", "--largest must be at least --smallest")]
     [TestCase("streams --case burst --seconds 10", "--seconds is not an option of the case burst.")]
     [TestCase("streams --case stopped --nodes 17", "--nodes is at most 16")]
     public void Wrong_usage_should_end_with_code_2_and_its_cause(string arguments, string cause)

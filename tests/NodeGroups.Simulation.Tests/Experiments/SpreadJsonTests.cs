@@ -99,7 +99,7 @@ public sealed class SpreadJsonTests
     [TestCase("spread --strategy push --payload=-1", "--payload must be 0 to")]
     [TestCase("spread --strategy tree --rumors 0", "--rumors must be 1 to 1000000, not 0.\n")]
     [TestCase("streams --case load --strategy nope", "it is one of antientropy")]
-    [TestCase("grid --largest 1", "--largest is a whole number from 2")]
+    [TestCase("secured --nodes 1", "--nodes is a whole number from 3")]
     public void Error_should_name_the_typed_option(string arguments, string problem)
     {
         using StringWriter output = new();
