@@ -326,7 +326,6 @@ check_planted_bugs() {
 check_experiments() {
   experiment spread --strategy tree --nodes 5000 --loss 0.05
   experiment compare --largest 300 --page no --out "$work"
-  experiment large --nodes 4 --payload 200000 --rumors 1
   experiment growth --largest 0 --plot "$work/growth.svg"
   experiment pace --count 10
   experiment secured --nodes 20 --rounds 1 --seconds 1

@@ -16,7 +16,6 @@ internal static class ExperimentList
         new HelpOption(),
         SpreadCommand.Command,
         CompareCommand.Command,
-        LargeCommand.Command,
         SecuredCommand.Command,
         GrowthCommand.Command,
         PaceCommand.Command,
