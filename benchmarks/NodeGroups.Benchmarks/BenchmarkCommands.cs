@@ -3,7 +3,6 @@ using System.CommandLine.Help;
 using NodeGroups.Benchmarks.Backplanes;
 using NodeGroups.Benchmarks.Brokers;
 using NodeGroups.Benchmarks.Caches;
-using NodeGroups.Benchmarks.Calls;
 using NodeGroups.Benchmarks.Carriers;
 using NodeGroups.Benchmarks.Day;
 using NodeGroups.Benchmarks.FanOut;
@@ -39,7 +38,6 @@ internal static class BenchmarkCommands
         LimitServer.Create(),
         EvictionCommand.Create(),
         PeerCommand.Create(),
-        HandlersCommand.Create(),
         SubscriptionsCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),
