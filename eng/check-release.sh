@@ -346,7 +346,6 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks caches --removals 20 --keys 20 "${without_redis[@]}"
   run_built NodeGroups.Benchmarks eviction --limit 2 --seconds 0.2
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
-  run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20 --round-trip 4
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
   run_built NodeGroups.Benchmarks faults --restarts 1
   run_built NodeGroups.Benchmarks --job dry --inProcess --filter '*' --artifacts "$work/benchmarks"

@@ -81,10 +81,7 @@ internal sealed class Farm : IDisposable
             : _servers is [{ NodeAddress.Length: > 0 }, ..] ? ["--seed", _servers[place == 0 ? 1 : 0].NodeAddress]
             : [];
         string host = _network is null ? "127.0.0.1" : HostNetwork.AddressOf(place);
-
-        // Redis stands beside the sender, which is the best place for it.
-        string[] options = _redis is not null && place == 0 ? [] : _options;
-        ProcessStartInfo start = SelfStart.Create(["server", "--host", host, .. backplane, .. options]);
+        ProcessStartInfo start = SelfStart.Create(["server", "--host", host, .. backplane, .. _options]);
         _network?.Place(start, place);
         _servers.Insert(place, new ServerProcess(start, _cancellation));
         _clients.Insert(place, CreateClient(_servers[place]));

@@ -13,10 +13,9 @@ internal static class HubsCommand
         Option<int> rounds = Declare.Number("--rounds", "The number of rounds for each backplane.", 3, 1, 100);
         Option<double> seconds = Declare.Positive("--seconds", "How long to send for a rate.", 1.5, 60);
         Option<int> messages = Declare.Number("--messages", "The number of messages for a time.", 1000, 1, 100_000);
-        Option<int> roundTrip = Declare.Number("--round-trip", "The round trip between servers, in ms.", 0, 0, 400);
         Command command = new("hubs", "Measures three servers with a client each, beside the Redis backplane.")
         {
-            program, rounds, seconds, messages, roundTrip,
+            program, rounds, seconds, messages,
         };
         command.SetInterruptibleAction((arguments, cancellationToken) =>
         {
@@ -25,8 +24,7 @@ internal static class HubsCommand
                 arguments.GetValue(program),
                 arguments.GetValue(rounds),
                 farm => new HubRound(farm, duration, arguments.GetValue(messages), cancellationToken).Run(),
-                cancellationToken,
-                $"--round-trip={arguments.GetValue(roundTrip)}");
+                cancellationToken);
             return 0;
         });
         return command;

@@ -11,13 +11,11 @@ internal static class SideBySide
     /// <param name="rounds">The number of rounds for each backplane.</param>
     /// <param name="measure">Runs one round, in servers that have just started.</param>
     /// <param name="cancellationToken">Cancels the waiting for the servers.</param>
-    /// <param name="serverOptions">Further options of <see cref="ServerCommand"/>.</param>
     public static void Run(
         string? redisProgram,
         int rounds,
         Func<Farm, IReadOnlyList<Figure>> measure,
-        CancellationToken cancellationToken,
-        params string[] serverOptions)
+        CancellationToken cancellationToken)
     {
         BrokerServer? redis = StartRedis(redisProgram);
         List<Figure> ours = [];
@@ -39,7 +37,7 @@ internal static class SideBySide
 
         IReadOnlyList<Figure> RunRound(int round, string? address)
         {
-            using Farm farm = new(address, network: null, cancellationToken, serverOptions);
+            using Farm farm = new(address, network: null, cancellationToken);
             IReadOnlyList<Figure> figures = measure(farm);
             Console.WriteLine($"round {round}, {(address is null ? "NodeGroups" : "Redis")}: "
                 + string.Join("  ", figures.Select(static figure => Text(figure.Value, figure.Format))));

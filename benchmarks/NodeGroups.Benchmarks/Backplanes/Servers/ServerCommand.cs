@@ -16,43 +16,30 @@ internal static class ServerCommand
         Option<string> seed = Declare.Text("--seed", "The address of a node to join.");
         Option<string> redis = Declare.Text("--redis", "The address of Redis, to use it as the backplane.");
         Option<bool> alone = Declare.Flag("--alone", "Use no backplane.");
-        Option<int> roundTrip = Declare.Number("--round-trip", "The round trip to Redis or other nodes, in ms.", 0);
-        Command command = new("server", "Runs one server.") { host, seed, redis, alone, roundTrip };
+        Command command = new("server", "Runs one server.") { host, seed, redis, alone };
         command.Hidden = true;
         command.SetAction(arguments =>
         {
-            TimeSpan distance = TimeSpan.FromMilliseconds(arguments.GetValue(roundTrip));
-            using DistantLink? link = distance > TimeSpan.Zero ? new DistantLink(distance) : null;
             Run(arguments.GetRequiredValue(host), signalR =>
             {
                 if (arguments.GetValue(redis) is { } address)
                 {
-                    AddRedis(signalR, address, link);
+                    signalR.AddStackExchangeRedis(address);
                 }
                 else if (!arguments.GetValue(alone))
                 {
-                    AddNode(signalR, arguments.GetRequiredValue(host), arguments.GetValue(seed), link);
+                    AddNode(signalR, arguments.GetRequiredValue(host), arguments.GetValue(seed));
                 }
             });
         });
         return command;
     }
 
-    private static void AddRedis(ISignalRServerBuilder signalR, string address, DistantLink? link)
+    private static void AddNode(ISignalRServerBuilder signalR, string host, string? seed)
     {
-        link?.LeadTo(NodeAddress.Parse(address));
-        signalR.AddStackExchangeRedis(link?.Address.ToString() ?? address);
-    }
-
-    private static void AddNode(ISignalRServerBuilder signalR, string host, string? seed, DistantLink? link)
-    {
-        // The link must know its target before the node starts. Its own port is free on another loopback address.
-        NodeAddress listen = link is null ? new(host, 0) : new("127.0.0.2", link.Address.Port);
-        link?.LeadTo(listen);
         signalR.AddNodeGroups().Services.AddNodeGroups(options =>
         {
-            options.Listen = listen;
-            options.Advertise = link?.Address;
+            options.Listen = new NodeAddress(host, 0);
             if (seed is not null)
             {
                 options.Seeds.Add(NodeAddress.Parse(seed));
