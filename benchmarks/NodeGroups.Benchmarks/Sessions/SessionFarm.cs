@@ -19,6 +19,11 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
     /// <summary>Gets the assembly that has the servers' command, if it is not this one.</summary>
     public string? Program { get; init; }
 
+    /// <summary>Gets the file with the certificate of Redis, if the servers connect to it with TLS.</summary>
+    public string? RedisCertificateFile { get; init; }
+
+    public IReadOnlyList<string> Urls => _urls;
+
     public double ProcessorSeconds => _processes.Average(static one => one.Process.TotalProcessorTime.TotalSeconds);
 
     /// <returns>The seconds until the server listens.</returns>
@@ -27,6 +32,7 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
         ProcessStartInfo start = Program is null ? SelfStart.Create(command) : new ProcessStartInfo("dotnet", [Program, command]);
         start.WorkingDirectory = _folder.FullName;
         start.Environment[SessionServer.RedisVariable] = redis;
+        start.Environment[SessionServer.CertificateVariable] = RedisCertificateFile;
         start.Environment["NODEGROUPS_KEY"] = _key;
         start.Environment["NodeGroups__SeedsFolder"] = _folder.FullName;
 

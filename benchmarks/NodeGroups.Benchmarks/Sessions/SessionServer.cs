@@ -6,6 +6,7 @@ using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using StackExchange.Redis;
 
 namespace NodeGroups.Benchmarks.Sessions;
 
@@ -15,6 +16,7 @@ internal static class SessionServer
 {
     public const string Name = "session-server";
     public const string RedisVariable = "SESSIONS_REDIS";
+    public const string CertificateVariable = "SESSIONS_REDIS_CERTIFICATE";
     public const int ValueBytes = 1024;
 
     private static readonly DistributedCacheEntryOptions s_options = new() { SlidingExpiration = TimeSpan.FromMinutes(20) };
@@ -70,7 +72,14 @@ internal static class SessionServer
         builder.Services.AddSession();
         if (builder.Configuration[RedisVariable] is { } redis)
         {
-            builder.Services.AddStackExchangeRedisCache(options => options.Configuration = redis);
+            ConfigurationOptions connection = ConfigurationOptions.Parse(redis);
+            if (builder.Configuration[CertificateVariable] is { } certificateFile)
+            {
+                connection.Ssl = true;
+                connection.TrustIssuer(certificateFile);
+            }
+
+            builder.Services.AddStackExchangeRedisCache(options => options.ConfigurationOptions = connection);
         }
         else
         {
@@ -86,6 +95,14 @@ internal static class SessionServer
         {
             await request.HttpContext.Session.LoadAsync();
             return request.HttpContext.Session.Get("basket")!.Length;
+        });
+        application.MapGet("/change", static async (HttpRequest request) =>
+        {
+            // The middleware saves the session before the response ends. An explicit commit would add a refresh.
+            ISession session = request.HttpContext.Session;
+            await session.LoadAsync();
+            byte[] basket = session.Get("basket") ?? throw new InvalidOperationException("A session is missing.");
+            session.Set("basket", basket);
         });
         application.MapGet("/fill", (int keys) => RepeatAsync(64, double.MaxValue, number => SetAsync(number % keys), keys));
         application.MapGet("/write", (int callers, double seconds, int keys) =>

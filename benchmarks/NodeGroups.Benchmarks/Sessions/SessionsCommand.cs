@@ -5,7 +5,7 @@ using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Sessions;
 
-/// <summary>Compares the distributed cache with Microsoft's cache for Redis.</summary>
+/// <summary>Compares the distributed cache with Microsoft's cache for Redis, without and with TLS.</summary>
 internal static class SessionsCommand
 {
     private const int WarmUps = 3;
@@ -26,22 +26,58 @@ internal static class SessionsCommand
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken token)
     {
-        await using BrokerServer redis = await BrokerServer.StartRedisAsync(arguments.GetValue(s_redis));
-        List<Figure> ours = [.. await MeasureAsync(redis: null, arguments, token), .. await MeasureRestartAsync(redis: null, arguments, token)];
-        List<Figure> theirs = [.. await MeasureAsync(redis.Address, arguments, token), .. await MeasureRestartAsync(redis.Address, arguments, token)];
-        Console.WriteLine($"{"entries of 1 KiB",-62}{"NodeGroups",12}{"Redis",12}");
-        foreach ((Figure our, Figure their) in ours.Zip(theirs))
-        {
-            Console.WriteLine($"{our.Name,-62}{our.Value.ToString(our.Format, null),12}{their.Value.ToString(our.Format, null),12}");
-        }
-
+        string? program = arguments.GetValue(s_redis);
+        using LoopbackCertificate certificate = new();
+        await using BrokerServer plain = await BrokerServer.StartRedisAsync(program);
+        await using BrokerServer encrypted = await StartEncryptedRedisAsync(program, certificate);
+        Console.WriteLine($"Redis {plain.Version}");
+        Print(
+        [
+            await MeasureColumnAsync("NodeGroups", () => new SessionFarm(redis: null, token)),
+            await MeasureColumnAsync("Redis", () => new SessionFarm(plain.Address, token)),
+            await MeasureColumnAsync(
+                "Redis, TLS",
+                () => new SessionFarm(encrypted.Address, token) { RedisCertificateFile = certificate.CertificateFile }),
+        ]);
         return 0;
+
+        async Task<Column> MeasureColumnAsync(string title, Func<SessionFarm> createFarm)
+        {
+            List<Figure> figures = await MeasureAsync(createFarm, arguments, token);
+            figures.AddRange(await MeasureRestartAsync(createFarm, arguments));
+            return new Column(title, figures);
+        }
+    }
+
+    private static async Task<BrokerServer> StartEncryptedRedisAsync(string? program, LoopbackCertificate certificate)
+    {
+        try
+        {
+            return await BrokerServer.StartRedisAsync(program, certificate);
+        }
+        catch (UsageException)
+        {
+            throw new UsageException(
+                "redis-server starts without TLS, but not with it. Use --redis to name a build that supports TLS.");
+        }
+    }
+
+    private static void Print(Column[] columns)
+    {
+        string titles = string.Concat(columns.Select(static column => $"{column.Title,12}"));
+        Console.WriteLine($"{"entries of 1 KiB",-62}{titles}");
+        foreach ((int row, Figure figure) in columns[0].Figures.Index())
+        {
+            IEnumerable<string> cells =
+                columns.Select(column => column.Figures[row].Value.ToString(figure.Format, null).PadLeft(12));
+            Console.WriteLine($"{figure.Name,-62}{string.Concat(cells)}");
+        }
     }
 
     /// <summary>Stops all servers at once and starts them again, as Docker Compose does. Redis keeps running.</summary>
-    private static async Task<Figure[]> MeasureRestartAsync(string? redis, ParseResult arguments, CancellationToken token)
+    private static async Task<Figure[]> MeasureRestartAsync(Func<SessionFarm> createFarm, ParseResult arguments)
     {
-        using SessionFarm farm = new(redis, token);
+        using SessionFarm farm = createFarm();
         await StartAllAsync();
         await farm.QueryAsync(0, $"/fill?keys={ManyKeys}");
         double stop = await farm.StopAllAsync();
@@ -59,10 +95,11 @@ internal static class SessionsCommand
         Task<double[]> StartAllAsync() => Task.WhenAll(Enumerable.Range(0, arguments.GetValue(s_servers)).Select(_ => farm.AddAsync()));
     }
 
-    private static async Task<List<Figure>> MeasureAsync(string? redis, ParseResult arguments, CancellationToken token)
+    private static async Task<List<Figure>> MeasureAsync(
+        Func<SessionFarm> createFarm, ParseResult arguments, CancellationToken token)
     {
         (int servers, double seconds) = (arguments.GetValue(s_servers), arguments.GetValue(s_seconds));
-        using SessionFarm farm = new(redis, token);
+        using SessionFarm farm = createFarm();
         double emptyStart = 0;
         for (int i = 0; i < servers; i++)
         {
@@ -73,6 +110,8 @@ internal static class SessionsCommand
         long emptyResident = farm.ReadResidentBytes(^1);
         await farm.QueryAsync(0, $"/fill?keys={FewKeys}");
         await farm.VisitAsync(0, "/begin");
+        using SessionWriters writers = new(farm.Urls, token);
+        await writers.StartAsync();
         List<Figure> figures = [.. await MeasureRatesAsync("cold")];
         for (int i = 0; i < WarmUps; i++)
         {
@@ -112,6 +151,10 @@ internal static class SessionsCommand
                 $"{state}: pages a second that read their session, 64 at a time",
                 await SessionServer.RepeatAsync(64, seconds, number => farm.VisitAsync((int)(number % servers), "/page")),
                 "N0"),
+            new(
+                $"{state}: pages a second that write their session, 64 at a time",
+                await SessionServer.RepeatAsync(64, seconds, writers.ChangeAsync),
+                "N0"),
         ];
 
         async Task<Figure> MeasureRateAsync(string state, string call, int callers, int keys = FewKeys) => new(
@@ -119,4 +162,6 @@ internal static class SessionsCommand
             await farm.QueryAsync(0, $"/{call}?callers={callers}&seconds={seconds}&keys={keys}"),
             "N0");
     }
+
+    private sealed record Column(string Title, List<Figure> Figures);
 }
