@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime;
 using NodeGroups.Benchmarks.Backplanes;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Harness;
@@ -12,20 +13,35 @@ internal static class SessionsCommand
     private const int FewKeys = 1000;
     private const int ManyKeys = 100_000;
     private const int KeysBeyondLimit = 160_000;
+    private const double Mebibyte = 1 << 20;
+
+    /// <summary>How many times as long as a load the writes last during which memory is sampled.</summary>
+    private const int LoadsForMemory = 5;
 
     private static readonly Option<int> s_servers = Declare.Number("--servers", "The number of instances.", 3, 2, 16);
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 2, 60);
     private static readonly Option<string> s_redis = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
+    private static readonly Option<bool> s_withoutRedis = Declare.Flag("--without-redis", "Measure only NodeGroups.");
 
     public static Command Create()
     {
-        Command command = new("sessions", "Measures the distributed cache beside Redis.") { s_servers, s_seconds, s_redis };
+        Command command = new("sessions", "Measures the distributed cache beside Redis.")
+        {
+            s_servers, s_seconds, s_redis, s_withoutRedis,
+        };
         command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
         return command;
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken token)
     {
+        Console.WriteLine($"{(GCSettings.IsServerGC ? "server" : "workstation")} garbage collector");
+        if (arguments.GetValue(s_withoutRedis))
+        {
+            Print([await MeasureOursAsync()]);
+            return 0;
+        }
+
         string? program = arguments.GetValue(s_redis);
         using LoopbackCertificate certificate = new();
         await using BrokerServer plain = await BrokerServer.StartRedisAsync(program);
@@ -33,13 +49,15 @@ internal static class SessionsCommand
         Console.WriteLine($"Redis {plain.Version}");
         Print(
         [
-            await MeasureColumnAsync("NodeGroups", () => new SessionFarm(redis: null, token)),
+            await MeasureOursAsync(),
             await MeasureColumnAsync("Redis", () => new SessionFarm(plain.Address, token)),
             await MeasureColumnAsync(
                 "Redis, TLS",
                 () => new SessionFarm(encrypted.Address, token) { RedisCertificateFile = certificate.CertificateFile }),
         ]);
         return 0;
+
+        Task<Column> MeasureOursAsync() => MeasureColumnAsync("NodeGroups", () => new SessionFarm(redis: null, token));
 
         async Task<Column> MeasureColumnAsync(string title, Func<SessionFarm> createFarm)
         {
@@ -140,6 +158,8 @@ internal static class SessionsCommand
 
         await farm.QueryAsync(0, $"/fill?keys={KeysBeyondLimit}");
         figures.Add(await MeasureRateAsync("full", "write", 64, KeysBeyondLimit));
+        figures.Add(new("memory: resident MiB with no entries", emptyResident / Mebibyte, "N0"));
+        figures.AddRange(await MeasureFullMemoryAsync(farm, LoadsForMemory * seconds, token));
         return figures;
 
         async Task<Figure[]> MeasureRatesAsync(string state) =>
@@ -161,6 +181,29 @@ internal static class SessionsCommand
             $"{state}: {call}s a second, {callers} at a time",
             await farm.QueryAsync(0, $"/{call}?callers={callers}&seconds={seconds}&keys={keys}"),
             "N0");
+    }
+
+    /// <summary>Samples the resident memory while the first server keeps writing to the full cache.</summary>
+    private static async Task<Figure[]> MeasureFullMemoryAsync(
+        SessionFarm farm, double seconds, CancellationToken token)
+    {
+        Task writes = farm.QueryAsync(0, $"/write?callers=64&seconds={seconds}&keys={KeysBeyondLimit}");
+        long writer = 0;
+        long receiver = 0;
+        do
+        {
+            writer = Math.Max(writer, farm.ReadResidentBytes(0));
+            receiver = Math.Max(receiver, farm.ReadResidentBytes(^1));
+            await Task.Delay(TimeSpan.FromMilliseconds(100), token);
+        }
+        while (!writes.IsCompleted);
+
+        await writes;
+        return
+        [
+            new("memory: most resident MiB when full, writing server", writer / Mebibyte, "N0"),
+            new("memory: most resident MiB when full, another server", receiver / Mebibyte, "N0"),
+        ];
     }
 
     private sealed record Column(string Title, List<Figure> Figures);
