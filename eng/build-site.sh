@@ -13,6 +13,7 @@ mkdir -p "$source/assemblies"
 cp -r eng/site/. docs src/icon.png CHANGELOG.md CONTRIBUTING.md SECURITY.md "$source"
 cp README.md "$source/index.md"
 install -D tests/Campaigns/README.md "$source/tests/Campaigns/README.md"
+install -D benchmarks/README.md "$source/benchmarks/README.md"
 packages=(
   NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing
   NodeGroups.FusionCache NodeGroups.HybridCache NodeGroups.ServiceDiscovery NodeGroups.SignalR

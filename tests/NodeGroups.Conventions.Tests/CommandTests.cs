@@ -13,7 +13,8 @@ namespace NodeGroups.Conventions.Tests;
 public sealed partial class CommandTests
 {
     private static IEnumerable<TestCaseData> Commands =>
-        from page in Repository.Files(["docs"], ".md").Concat(["README.md", "CONTRIBUTING.md", "tests/Campaigns/README.md"])
+        from page in Repository.Files(["docs"], ".md")
+            .Concat(["README.md", "CONTRIBUTING.md", "benchmarks/README.md", "tests/Campaigns/README.md"])
         where page != "docs/getting-started.md" // Its commands run in the reader's own project.
         from block in Block().Matches(Repository.Read(page))
         from line in block.Groups["code"].Value.Split('\n')
