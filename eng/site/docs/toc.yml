@@ -58,6 +58,7 @@
 - href: internals/design.md
 - href: internals/distributed-cache.md
 - href: internals/flow-control.md
+- href: internals/repair.md
 - href: internals/wire-format.md
 - href: internals/simulator.md
 - href: internals/measurements.md

@@ -57,7 +57,7 @@ public sealed record GossipSettings
 
     /// <summary>Gets the minimum delay before members first compare digests to find missing messages, counted from when
     /// a message should have reached all members. With the default, the comparison after a broadcast by <c>Auto</c>
-    /// <see href="../docs/internals/flow-control.md#finding-and-fetching-a-message">happens later</see>, unless there
+    /// <see href="../docs/internals/repair.md#finding-and-fetching-a-message">happens later</see>, unless there
     /// is a sign of loss.</summary>
     /// <value>0.5 milliseconds. A node's timers round up to whole milliseconds.</value>
     /// <remarks>The delay is at least a quarter of the measured latency, and longer if messages arrive later than
