@@ -4,8 +4,8 @@ using ZiggyCreatures.Caching.Fusion.Locking;
 
 namespace NodeGroups.Caching;
 
-/// <summary>One load of a FusionCache key after a miss (a fill): when it started, and when its value was in memory but
-/// not yet in the L2 cache, in UTC ticks.</summary>
+/// <summary>When FusionCache acquired and released the lock of a key, in UTC ticks. It holds that lock while it loads
+/// the key after a miss, which is called a fill, and releases it before it writes the L2 cache.</summary>
 internal sealed record Fill(string Key, long Began, long Stored);
 
 /// <summary>Wraps FusionCache's key locks to distinguish a load after a miss (a fill) from an explicit

@@ -89,8 +89,8 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
 }
 
 /// <summary>
-/// The wire form of <see cref="EvictedChanges"/>: what a copy of the distributed cache has evicted of one instance's
-/// changes.
+/// The wire form of <see cref="EvictedChanges"/>: the highest sequence number and the time of the newest change, among
+/// the changes of one writer that the replying instance has evicted from the distributed cache.
 /// </summary>
 internal readonly record struct EvictedPart(NodeId Writer, long Number, TimeSpan Age, long Stamp)
 {

@@ -2,8 +2,8 @@ using System.Runtime.CompilerServices;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Holds, for one origin, the low watermark that each <see cref="Witness"/> (a member that this node checks
-/// for lost rumors) has reported: the number up to which the witness has received or abandoned all rumors.</summary>
+/// <summary>Holds, for one origin, the number up to which each witness has received or abandoned all rumors. A witness
+/// is a member whose progress this node checks, so that the member learns of rumors that it has missed.</summary>
 [InlineArray(Count)]
 internal struct WitnessWatermarks
 {

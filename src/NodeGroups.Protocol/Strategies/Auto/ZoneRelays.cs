@@ -9,7 +9,7 @@ namespace NodeGroups.Gossip;
 /// <remarks>
 /// A stream that saturates the origin's link changes its relays with each batch of rumors (slice), and also uses a
 /// relay in the origin's own zone. So the origin uploads one copy per zone, and the members of a zone share the
-/// remaining uploads.
+/// remaining uploads. Members without a zone always get their copies from the origin.
 /// </remarks>
 internal static class ZoneRelays
 {

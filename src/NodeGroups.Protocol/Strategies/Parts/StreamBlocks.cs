@@ -9,7 +9,7 @@ namespace NodeGroups.Gossip;
 /// </summary>
 /// <remarks>
 /// The origin sends the block size with each payload. A block has about as many rumors as the origin publishes in 100
-/// ms. All members choose rings by the block's number instead of the rumor's number. Version 0.1 ignores the size and
+/// ms. All members choose rings by the block's number instead of the rumor's number. Version 0.1.0 ignores the size and
 /// would choose other rings, so the origin uses blocks only while all members are known to be newer.
 /// </remarks>
 internal sealed class StreamBlocks

@@ -7,7 +7,7 @@ namespace NodeGroups.Processes;
 
 /// <summary>
 /// Reads the JSON configuration of a stand-alone host. Like appsettings.json, it allows comments, trailing commas,
-/// quoted numbers and names in any case. Unknown and duplicate names are errors.
+/// quoted numbers and setting names in any case. Unknown and duplicate settings are errors.
 /// </summary>
 /// <param name="text">The JSON.</param>
 /// <param name="folder">The folder of its file; null if it is an argument.</param>
