@@ -66,7 +66,7 @@ internal sealed class FailingLoopTests
         private static bool IsCalledByCache() => new StackTrace().GetFrames()
             .Select(static frame => frame.GetMethod()?.DeclaringType)
             .TakeWhile(static type => type?.Assembly != typeof(INode).Assembly)
-            .Any(static type => type?.FullName?.Contains("MemberWatch+<RunAsync>", StringComparison.Ordinal) == true);
+            .Any(static type => type?.FullName?.Contains("MissedInvalidationDetector+<RunAsync>", StringComparison.Ordinal) == true);
     }
 
     private sealed class ThrowingLog : ILoggerProvider, ILogger

@@ -10,7 +10,7 @@ internal static class HubMeasurements
     public static void Make(INode node)
     {
         using Meter meter = new(NodeGroupsTelemetry.SourceName);
-        Type type = Assembly.Load("NodeGroups.SignalR").GetType("NodeGroups.SignalR.HubReport", throwOnError: true)!;
+        Type type = Assembly.Load("NodeGroups.SignalR").GetType("NodeGroups.SignalR.HubDiagnostics", throwOnError: true)!;
         object report = Activator.CreateInstance(type, "chat", node, NullLogger.Instance, meter)!;
         type.GetMethod("OnSent")!.Invoke(report, [1, 1]);
         type.GetMethod("OnReceived")!.Invoke(report, []);
