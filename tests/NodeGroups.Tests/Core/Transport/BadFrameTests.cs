@@ -92,7 +92,7 @@ public sealed class BadFrameTests
         await end;
         Assert.That((await node.NextSignalAsync(PeerSignal.TimedOut)).From.Id, Is.EqualTo(new NodeId(3, 3)));
         Assert.That(node.Counters.FailedFor(TransportFailureReason.StalledFrame), Is.EqualTo(1));
-        Assert.That(logs.Warnings.Single(), Does.Contain("of an incomplete frame arrived in 10 s"));
+        Assert.That(logs.Warnings.Single(), Does.Contain("bytes arrived in 10 s"));
     }
 
     private static async Task<Node> StartAsync(FakeLoggers logs, TimeProvider? time = null) => await Node.StartAsync(
