@@ -7,7 +7,8 @@ namespace NodeGroups.Protocol.Calls;
 /// number is a bit, in pages of 4,096 bits. Empty and full pages take no memory, so a caller usually costs one or two
 /// pages.
 /// </remarks>
-/// <param name="size">How many numbers below the highest are remembered at least.</param>
+/// <param name="size">The minimum size of the window: how far below the highest call number duplicates are
+/// detected.</param>
 internal sealed class CallNumberWindow(int size)
 {
     private const int PageSize = 4096;

@@ -3,10 +3,11 @@ namespace NodeGroups.Protocol;
 /// <summary>Detects a saturated link from delays in the transfer of large messages, so that the failure detector waits
 /// longer before it declares a member dead.</summary>
 /// <remarks>
-/// Requests for chunks can saturate a link at once, and a suspicion would then expire before the first late answer to a
-/// probe reveals the congestion. A member counts as late if it stays silent while its chunks are outstanding, or if it
-/// still requests chunks long after this node had the whole payload. A single member may just be slow or frozen, so two
-/// members must be late.
+/// <para>Chunks can saturate a link so suddenly that a suspicion expires before any late answer to a probe reveals the
+/// congestion. Late chunks reveal it sooner.</para>
+/// <para>A member is late if it stays silent although this node has requested chunks from it. It is also late if it
+/// still requests chunks long after this node had the whole payload. A single member may just be slow or frozen, so the
+/// link counts as saturated only if two members are late.</para>
 /// </remarks>
 internal sealed class ChunkDelayDetector
 {

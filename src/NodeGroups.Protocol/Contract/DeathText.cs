@@ -1,7 +1,9 @@
 namespace NodeGroups.Protocol.Membership;
 
 /// <summary>The texts that tell an operator why a member was declared dead.</summary>
-/// <remarks>Released versions of the CLI show only the first sentence, so that sentence must state the cause.</remarks>
+/// <remarks>
+/// The CLI and some log entries show only the first sentence, so that sentence must state the cause.
+/// </remarks>
 internal static class DeathText
 {
     public const string Silence = "it did not respond in time. " + Advice;

@@ -2,10 +2,11 @@ namespace NodeGroups.Protocol;
 
 /// <summary>Estimates the loss and latency of the network from this node's probes.</summary>
 /// <remarks>
-/// With a loss of p, probe and answer both arrive with probability (1 − p)², so p = 1 − √(1 − m). Here m is the share
-/// of probes that the target answered only through another member. A probe without any answer says nothing about the
-/// network and is not counted. The averages cover about 64 probes for the loss and 8 for the latency. Only the
-/// protocol's state machine writes; other threads may read a slightly old value.
+/// <para>Let m be the share of probes that the target answered only through another member. With a loss of p, probe and
+/// answer both arrive with probability (1 − p)², so p = 1 − √(1 − m). A probe without any answer says nothing about the
+/// network and is not counted.</para>
+/// <para>The averages cover about 64 probes for the loss and 8 for the latency. Only the protocol's state machine
+/// writes; other threads may read a slightly old value.</para>
 /// </remarks>
 internal sealed class NetworkEstimate
 {

@@ -6,10 +6,10 @@ namespace NodeGroups.Protocol;
 /// <summary>Executes the commands that join, leave and define groups, and rebuilds and reports the groups' views when
 /// members change.</summary>
 /// <remarks>
-/// <para>A storm of joins or tags would rebuild the views for every change. Above 32 members, views are therefore
-/// rebuilt at most every 5 ms, or every 50 µs per member if that is longer (50 ms for 1,000 members).</para>
-/// <para>Joining a group changes the member's record in the views of all its groups. Above 32 groups, views in which
-/// only a record is newer are therefore throttled too.</para>
+/// <para>A storm of joins or tags would rebuild the views for every change. Above 32 members, such changes therefore
+/// rebuild the views at most every 5 ms, or every 50 µs per member if that is longer (50 ms for 1,000 members).</para>
+/// <para>When a member joins a group, its record changes, and all its other groups would get a new view, too. Above 32
+/// groups, such views, which differ only in the version of a record, are also throttled.</para>
 /// </remarks>
 internal sealed class GroupViews(
     MachineSettings settings,

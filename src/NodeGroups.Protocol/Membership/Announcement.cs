@@ -2,9 +2,10 @@ namespace NodeGroups.Protocol.Membership;
 
 /// <summary>Creates and recognizes the message in which a seed node sends member records directly to every member, so
 /// that they need not be gossiped while many nodes join.</summary>
-/// <remarks>The message is a <see cref="Nack"/> (normally the report of a failed indirect ping) that belongs to no
-/// probe, because every release merges the records of a nack. Nodes of 0.1.1443 or older still forward the
-/// records.</remarks>
+/// <remarks>
+/// The message is a <see cref="Nack"/> that belongs to no probe. A nack normally reports a failed indirect ping, but
+/// every version merges the records that it carries. Nodes of 0.1.1443 or older also gossip these records.
+/// </remarks>
 internal static class Announcement
 {
     /// <summary>A sequence number that no probe has, because probes count from 1.</summary>

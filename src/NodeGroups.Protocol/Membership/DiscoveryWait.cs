@@ -3,9 +3,10 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>A short wait at the startup of a seed node, during which the members of a running cluster can find the node
 /// through their <see cref="SeedSearch"/>.</summary>
 /// <remarks>
-/// A restarted seed node may know no running member, and would start a second cluster. During the wait, it therefore
-/// starts no cluster, either alone or with other joining nodes. The first message tells the two kinds of node apart, in
-/// every release: a running member sends a ping, and a joining node sends its member table.
+/// <para>A restarted seed node may know no running member, and would start a second cluster. So it starts no cluster
+/// during the wait, either alone or with other joining nodes.</para>
+/// <para>The first message from another node shows whether that node is running or joining. A running member sends a
+/// ping, and a joining node sends its member table. Nodes of 0.1.0 send the table in both cases.</para>
 /// </remarks>
 internal sealed class DiscoveryWait(TimeSpan duration)
 {

@@ -5,9 +5,11 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>The members of a large cluster from which a probe or an answer to a probe has recently arrived. Gossip
 /// prefers these peers. In a stable cluster, they are the node's neighbours.</summary>
 /// <remarks>
-/// The neighbours alone are not enough, because a node that is partitioned from them stays a member through indirect
-/// probes, and must get its messages from the helpers. Using all connected peers would keep every node's connection to
-/// its seed node in use forever.
+/// <para>Gossip cannot use only the neighbours. A node that is partitioned from its neighbours stays a member, because
+/// other members answer and forward indirect probes for it. The node must then get its messages from those
+/// members.</para>
+/// <para>Gossip cannot use all connected peers either, because every node's connection to its seed node would stay in
+/// use forever.</para>
 /// </remarks>
 internal sealed class RecentlyProbedPeers
 {

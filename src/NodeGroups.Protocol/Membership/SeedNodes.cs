@@ -3,10 +3,11 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>Tracks the addresses of the seed nodes and the results of dialing them, and decides whether and when this
 /// node may start a cluster alone.</summary>
 /// <remarks>
-/// <para>Starting alone while a cluster is running would create a second cluster. So a node never starts alone if it is
-/// not a seed node, or if a seed node rejects it (a rejection at an address from the seeds folder does not count). A
-/// timeout does not prove that no cluster is running. If a host name, a seed source or an address that either lists
-/// does not respond, the node waits for 80% of its join timeout.</para>
+/// <para>Starting alone while a cluster is running would create a second cluster. So only a seed node may start alone,
+/// and only if no other seed node rejects it. A rejection at a self-registered address, as in the seeds folder, does
+/// not count.</para>
+/// <para>A timeout does not prove that no cluster is running. So the node waits longer, for 80% of its join timeout,
+/// while a host name or seed source gives no result, or returns an address at which a node may be running.</para>
 /// <para>A seed address can be another name for this node, which only a dial reveals.</para>
 /// </remarks>
 internal sealed class SeedNodes(MachineSettings settings)

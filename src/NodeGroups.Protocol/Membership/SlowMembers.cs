@@ -5,9 +5,10 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>Detects the members that still answer, but late, so that code with a choice of members can use them
 /// last.</summary>
 /// <remarks>
-/// <para>A member is slow if it reports so itself, or if several of its recent probes took much longer than its best
-/// round trip of the last minutes while the probes of other members did not. So neither distance nor slow handlers make
-/// a member slow. A member that returns after it was declared dead also counts as slow for a while.</para>
+/// <para>A member is slow if it reports so itself, or if three of its last eight probes were late. A probe is late if
+/// it takes much longer than the member's best round trip of the last minutes, while probes of other members do not. So
+/// neither distance nor slow handlers make a member slow. A member that returns after it was declared dead also counts
+/// as slow for a while.</para>
 /// <para>The result is a local estimate and only a preference. No guarantee may depend on it.</para>
 /// </remarks>
 internal sealed class SlowMembers(MembershipState state)

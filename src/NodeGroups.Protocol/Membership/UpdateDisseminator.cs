@@ -5,10 +5,11 @@ namespace NodeGroups.Protocol.Membership;
 /// <summary>Gossips member updates, such as joins, suspicions and departures, in dedicated messages and piggybacked on
 /// probes.</summary>
 /// <remarks>
-/// In a large cluster, an update goes to about eight recently probed peers at once, and its remaining sends are
-/// piggybacked. Every member thus receives it eight times, which is too much when hundreds of nodes join at once. A
-/// seed node that admits many nodes therefore sends its updates directly to every member, and this
-/// <see cref="Announcement"/> ends their gossip. If the seed node fails, the gossip continues.
+/// <para>In a large cluster, a node sends an update to about eight recently probed peers at once, and then only
+/// piggybacks it. Every member thus receives the update eight times.</para>
+/// <para>That is too much when hundreds of nodes join at once. A seed node that admits many nodes therefore sends its
+/// updates directly to every member, as an <see cref="Announcement"/>. The receivers then stop gossiping those joins.
+/// If the seed node fails, the gossip continues.</para>
 /// </remarks>
 internal sealed class UpdateDisseminator(MembershipState state, StartupPhase startup)
 {

@@ -68,7 +68,7 @@ internal sealed record TableHash(ulong Hash, int Members) : ProtocolMessage
 /// Lists some members and seed nodes of the sender, so that the receiver can tell whether both belong to the same
 /// cluster. It is sent before a ping to the address of a lost member, and after <see cref="LostMembers"/>.
 /// </summary>
-/// <param name="Members">The sender, and some present and former members.</param>
+/// <param name="Members">The IDs of the sender, and of some present and former members.</param>
 /// <param name="Seeds">The sender's address, and those of its first seed nodes.</param>
 internal sealed record ClusterSample(IReadOnlyList<NodeId> Members, IReadOnlyList<NodeAddress> Seeds) : ProtocolMessage
 {

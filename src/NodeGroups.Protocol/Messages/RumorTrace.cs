@@ -7,8 +7,8 @@ namespace NodeGroups.Protocol;
 /// unknown kind of rumor.
 /// </remarks>
 /// <param name="Group">The group.</param>
-/// <param name="Origin">The origin.</param>
-/// <param name="Sequence">The rumor's number.</param>
+/// <param name="Origin">The node that published the rumors.</param>
+/// <param name="Sequence">The sequence number of the first rumor.</param>
 /// <param name="TraceParent">The publication's trace context, in the W3C format.</param>
 internal sealed record RumorTrace(GroupName Group, NodeId Origin, ulong Sequence, string TraceParent) : GossipEnvelope(Group)
 {

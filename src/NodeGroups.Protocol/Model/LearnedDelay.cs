@@ -7,8 +7,8 @@ namespace NodeGroups.Gossip;
 /// recently observed wait (lag), up to a maximum.
 /// </summary>
 /// <remarks>
-/// Only the last 256 to 512 lags count, so a single long lag is eventually forgotten. That requires new samples. Call
-/// <see cref="Shorten"/> if nothing arrives unrequested any more, or <see cref="Limit"/> if samples are rare.
+/// Only the last 256 to 512 lags count, so new lags eventually displace a single long lag. If new lags are rare or
+/// stop, the caller must reduce the timeout itself, with <see cref="Shorten"/> or <see cref="Limit"/>.
 /// </remarks>
 internal struct LearnedDelay(int factor, TimeSpan maximum)
 {

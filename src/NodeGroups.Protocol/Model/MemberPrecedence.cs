@@ -5,11 +5,11 @@ namespace NodeGroups.Protocol.Membership;
 /// every node.
 /// </summary>
 /// <remarks>
-/// A record's incarnation is its version number. From oldest to newest, with the incarnation in parentheses:
-/// <c>Alive(0) &lt; Suspect(0) &lt; Dead(0) &lt; Left(0) &lt; Alive(1) &lt; Suspect(1) &lt; Dead(1) &lt; …</c>. Only a
-/// higher incarnation brings back a member that is dead or has left, and only the member itself raises its incarnation
-/// while it runs. So a member that was removed by mistake, or by a false message, can always return. A member that
-/// leaves raises its incarnation one last time, and so does a parent that has seen the member's process exit.
+/// <para>A record's incarnation is its version number. From oldest to newest, with the incarnation in parentheses:
+/// <c>Alive(0) &lt; Suspect(0) &lt; Dead(0) &lt; Left(0) &lt; Alive(1) &lt; Suspect(1) &lt; Dead(1) &lt; …</c>.</para>
+/// <para>Only a higher incarnation brings back a member that is dead or has left. While a member runs, no other node
+/// raises its incarnation. So a member that was removed by mistake, or by a false message, can always return. The
+/// incarnation rises one last time when the member leaves, or when its parent sees its process exit.</para>
 /// </remarks>
 internal static class MemberPrecedence
 {

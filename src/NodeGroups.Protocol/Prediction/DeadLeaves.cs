@@ -5,10 +5,11 @@ namespace NodeGroups.Gossip;
 /// node has a live descendant.
 /// </summary>
 /// <remarks>
-/// A harmless set of dead nodes consists of whole subtrees. The harmless sets below a node are counted by size, as a
-/// product of polynomials over the node's subtrees. A subtree's size determines its shape, and there are few distinct
-/// sizes, so memoization makes this cheap. A set of k nodes is weighted by the k-th power of the share of dead nodes,
-/// which prevents overflow.
+/// <para>A set of dead nodes is harmless if it consists of whole subtrees. The probability is the number of harmless
+/// sets divided by the number of all sets of that size.</para>
+/// <para>The harmless sets below a node are counted by multiplying one polynomial per subtree, whose k-th coefficient
+/// counts the sets of k nodes. Subtrees of equal size have the same shape, so their results are cached. To prevent
+/// overflow, each count is scaled by the k-th power of the share of dead nodes.</para>
 /// </remarks>
 internal sealed class DeadLeaves
 {

@@ -3,7 +3,7 @@ namespace NodeGroups.Gossip;
 /// <summary>Caches the latest results of a pure function.</summary>
 /// <remarks>Thread-safe without a lock: if two results are added at the same time, one may be lost and computed
 /// again.</remarks>
-/// <param name="compute">The function; the same for the same key at all times.</param>
+/// <param name="compute">The function. It must always return the same result for the same key.</param>
 internal sealed class RecentResults<TKey, TValue>(Func<TKey, TValue> compute)
     where TKey : IEquatable<TKey>
 {

@@ -15,7 +15,7 @@ namespace NodeGroups.Gossip;
 /// out.</param>
 /// <param name="Extinction">The probability that the rumor dies out among the first few members of a large
 /// group.</param>
-/// <param name="Rounds">The number of hops until no member is added.</param>
+/// <param name="Rounds">The number of hops after which the rumor reaches no further member.</param>
 /// <param name="Sends">The expected number of copies sent for each live member.</param>
 internal readonly record struct RingEstimate(
     double Reliability, double Coverage, double LeftOut, double Extinction, double Rounds, double Sends)

@@ -4,8 +4,8 @@ namespace NodeGroups.Gossip;
 /// The route that the strategy Auto chose at a rumor's origin. It travels with the payload as a 32-bit number, so that
 /// all members forward the rumor in the same way.
 /// </summary>
-/// <param name="Strategy">The kind of route.</param>
-/// <param name="Fanout">The number of members to which each node sends.</param>
+/// <param name="Strategy">The kind of route: a broadcast, rings or a tree.</param>
+/// <param name="Fanout">The number of rings, or of children per node in a tree. A broadcast ignores it.</param>
 internal readonly record struct RumorRoute(PlannedStrategy Strategy, int Fanout)
 {
     /// <summary>The maximum fan-out of a route. It also caps routes that arrive from peers.</summary>

@@ -5,9 +5,11 @@ namespace NodeGroups.Gossip;
 /// <summary>Detects that a missing rumor is <em>late</em>: so many newer rumors have arrived that other members may
 /// soon evict it. Flow control then pauses the publishers. A rumor is not late if its origin retains it until this node
 /// acknowledges it.</summary>
-/// <remarks>All members retain about the same amount. So this node measures what it has stored itself since it first
-/// missed the rumor. The rumor is late at a quarter of the retention limits. The rest is left for rumors in flight, and
-/// for the repair.</remarks>
+/// <remarks>
+/// All members retain about the same amount, so this node can judge by its own store. A rumor is late when the rumors
+/// stored since it was first missed take a quarter of the retention limits. The other three quarters leave time for
+/// rumors in flight, and for the repair.
+/// </remarks>
 internal sealed class LateRumors
 {
     private const int Limit = 32_768;

@@ -6,10 +6,12 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Tracks how late each origin's rumors have recently arrived, so that repair does not request rumors that are
 /// merely queued.</summary>
-/// <remarks>The reply to such a request would only lengthen the queue. So repair waits twice the recent lag: if copies
-/// arrive 2 s after a peer first mentions them, it waits up to 4 s. All groups share this table, because they share the
-/// connections, and one group may have too few rumors to measure. This is rule 6 of
-/// docs/internals/flow-control.md.</remarks>
+/// <remarks>
+/// The reply to such a request would only lengthen the queue. A rumor's lag is the time from its first mention by a
+/// peer to its arrival. Repair waits twice the recent lag, for example up to 4 s after a lag of 2 s. All groups share
+/// this table, because they share the connections, and one group may have too few rumors to measure. This is rule 6 of
+/// docs/internals/flow-control.md.
+/// </remarks>
 internal sealed class OriginLag
 {
     /// <summary>The factor by which a timeout is extended while the awaited data is known to be queued.</summary>

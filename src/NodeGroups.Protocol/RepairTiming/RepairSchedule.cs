@@ -5,23 +5,15 @@ namespace NodeGroups.Gossip;
 /// <summary>Schedules the repair rounds of a group, in which this node sends a digest to a peer: soon after a new
 /// rumor, then at growing intervals.</summary>
 /// <remarks>
-/// A new rumor postpones the next round, so that digests do not overtake payloads, but in total by no more than a
-/// repair interval or the first delay. While rumors arrive, rounds are at least a quarter of that interval apart.
-/// <para>The first round starts a quarter of a latency (more if lags were observed) after the rumor should have reached
-/// every member. The hop count tells when, so all nodes start together. Seven more rounds follow at the same interval,
-/// one on each ring, and each finds most members that were missed because of dead forwarders. Then the interval grows
-/// eightfold each time. Without faults, a burst costs a node log8(idle interval / a quarter of a latency) + 8 digests,
-/// and then one per idle interval.</para>
-/// <para>Nodes with the same rumors contact each other along one cycle, so a node should receive eight digests, too. If
-/// more than one is missing, they are in flight, or peers are dead, uninformed or unreachable. The interval then grows
-/// by only a quarter, up to a twentieth of the idle interval.</para>
-/// <para>If the node retains nothing, the interval grows fourfold, and the rounds soon end. New rumors reach it
-/// anyway.</para>
-/// <para>A broadcast needs no forwarder, and TCP loses nothing while its connection lasts. Eight rounds would cost
-/// several times as much as the rumor. So without a sign of loss, the schedule after a broadcast is <em>relaxed</em>:
-/// it waits a whole interval, and backs off at once. For frequent small rumors, even one round each would double the
-/// frames, and the next rumor reveals a loss anyway. Their first two rounds are therefore <em>stretched</em> to ten
-/// intervals.</para>
+/// <para>A rumor can miss members, for example behind a dead forwarder. So eight quick rounds follow each rumor, one on
+/// each ring, and each finds most of the members that were missed. Then the interval grows eightfold with each round,
+/// up to the idle interval.</para>
+/// <para>The first round starts a quarter of a latency after the rumor should have reached every member, or later if
+/// lags were observed. Each node estimates that moment from the hop count, so all nodes start together. The same
+/// delay separates the quick rounds. Without faults, a burst of rumors costs a node log8(idle interval / a quarter of a
+/// latency) + 8 digests, and then one per idle interval.</para>
+/// <para>There are exceptions. A broadcast needs fewer rounds; see <see cref="Intervals"/>. The interval grows more
+/// slowly if peers send too few digests, or if nothing is retained; see <see cref="Phase"/>.</para>
 /// </remarks>
 internal sealed class RepairSchedule(
     GossipSettings settings, GossipDelays delays, MissingRumors missing, DeterministicRandom random)
@@ -59,11 +51,19 @@ internal sealed class RepairSchedule(
     /// <summary>Gets the number of rounds since the last new rumor.</summary>
     public ulong Round { get; private set; }
 
-    /// <summary>How soon repair rounds follow a rumor. The remarks of the class explain each value.</summary>
+    /// <summary>How soon repair rounds follow a rumor.</summary>
     private enum Intervals
     {
+        /// <summary>The usual schedule, which starts with eight quick rounds.</summary>
         Quick,
+
+        /// <summary>After a broadcast without a sign of loss, the first round waits a whole repair interval, and the
+        /// interval grows at once. A broadcast needs no forwarder, and TCP loses nothing while its connection lasts.
+        /// Eight rounds would cost several times as much as the rumor.</summary>
         Relaxed,
+
+        /// <summary>After frequent small broadcasts, the first two rounds each wait ten repair intervals. Even one
+        /// round per rumor would double the frames, and the next rumor reveals a loss anyway.</summary>
         Stretched,
     }
 
@@ -71,8 +71,16 @@ internal sealed class RepairSchedule(
     private enum Phase
     {
         First,
+
+        /// <summary>The interval grows by only a quarter, up to a twentieth of the idle interval, because at least two
+        /// digests from peers are missing. A node that has sent eight digests should also have received eight. The
+        /// missing digests are in flight, or peers are dead, uninformed or unreachable.</summary>
         Quick,
+
         BackingOff,
+
+        /// <summary>The node retains nothing, so the interval grows fourfold, and the rounds soon end. New rumors reach
+        /// the node anyway.</summary>
         Empty,
     }
 
@@ -220,6 +228,9 @@ internal sealed class RepairSchedule(
         }
     }
 
+    /// <summary>Postpones the next round, so that digests do not overtake payloads. The total postponement is at most a
+    /// repair interval or the first delay, whichever is longer. While rumors arrive, rounds are at least a quarter of a
+    /// repair interval apart.</summary>
     private void Postpone(MonotonicTime now)
     {
         if (!_isPostponed)

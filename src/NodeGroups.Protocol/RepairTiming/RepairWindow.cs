@@ -5,18 +5,20 @@ namespace NodeGroups.Gossip;
 /// <summary>Limits how many missing rumors this node has requested and not yet received, in all groups together, so
 /// that repair does not overload a link.</summary>
 /// <remarks>
-/// A timeout cannot tell a lost reply from a queued one. Behind a shared link, each repeated request then adds a copy
-/// on another connection, until probes fail and members are declared dead. So a holder (a peer that has the rumor) gets
-/// one batch of requests at a time, sized by how fast its previous batch arrived. While two holders have replies
-/// outstanding, a third gets requests only if the route to it was just found free of queues. For a few seconds, this
-/// also applies to the first holder if it is in another zone.
-/// <para>A <em>query</em> passes through the same queues, so its reply shows both that no rumor is still in flight and
-/// how long the route takes. It requests a chunk of a nonexistent payload, to which every release replies.</para>
+/// <para>A timeout cannot tell a lost reply from a queued reply. Behind a shared link, each repeated request adds
+/// another copy, until probes fail and members are declared dead.</para>
+/// <para>So each holder (a peer that has a missing rumor) gets one batch of requests at a time. The batch's size
+/// depends on how fast the previous batch arrived. Two holders may have replies outstanding. A further holder gets
+/// requests only after a query has found its route free of queues. A holder in another zone needs such a query even if
+/// it is the only holder, but only for a few seconds.</para>
+/// <para>A <em>query</em> requests a chunk of a nonexistent payload, to which every version replies. The reply passes
+/// through the same queues as rumors. So it shows how long the route takes, and that no requested rumor is still in
+/// flight.</para>
 /// </remarks>
 /// <param name="isEnabled">False for simulated nodes that do not batch rumors, which have no links to fill.</param>
-/// <param name="delays">The node's delays.</param>
-/// <param name="membership">The node's membership.</param>
-/// <param name="send">Sends a query with a number.</param>
+/// <param name="delays">Supplies the timeouts that follow from the measured latency.</param>
+/// <param name="membership">Supplies the shortest round trip to each peer.</param>
+/// <param name="send">Sends a query to a peer in a group. The reply repeats the given number.</param>
 internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembership membership, Action<Peer, GroupName, ulong> send)
 {
     /// <summary>The number of holders that get requests without a test of the route. One of them may be frozen, or its

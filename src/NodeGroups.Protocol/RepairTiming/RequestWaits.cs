@@ -5,12 +5,13 @@ namespace NodeGroups.Gossip;
 /// <summary>Learns how long repair waits for a missing rumor to arrive by itself, and how long it waits for the reply
 /// to a request.</summary>
 /// <remarks>
-/// Both waits follow the longest recent lags. But a lag includes the waits of forwarders that had to request the rumor,
-/// too, so after one slow moment nodes would raise each other's waits to seconds. Therefore a node normally waits for
-/// an arrival at most twice as long as a reply takes. It waits longer while most requests prove needless, because the
-/// members are then overloaded, and replies would add to their load.
+/// <para>Both waits follow the longest recent lags: the times that rumors and replies actually took to arrive.</para>
+/// <para>A rumor's lag includes the waits of forwarders that also had to request it. After one slow moment, nodes would
+/// thus raise each other's waits to seconds. So a node normally waits for a rumor at most twice as long as a reply
+/// takes. It waits longer while most requests prove needless, because the members are then overloaded, and replies
+/// would add to their load.</para>
 /// <para>Lags are normally rare, so one long lag would count for hours. Every ten seconds, the remembered lags are
-/// therefore capped at the current time of a reply.</para>
+/// therefore capped at the time that a reply should take.</para>
 /// </remarks>
 internal sealed class RequestWaits(GossipSettings settings, GossipDelays delays)
 {

@@ -5,13 +5,13 @@ namespace NodeGroups.Gossip;
 /// <summary>Computes how many bytes of this node's rumors a member may leave unacknowledged while the member's process,
 /// and not its link, delays the acknowledgements.</summary>
 /// <remarks>
-/// A publisher must slow down for a full link, but the backlog of a frozen process delays no other member. A link that
-/// fills delays acknowledgements before it stops them. So a member that stops right after a fast acknowledgement has
-/// <em>stalled</em>: it has frozen, or its thread pool is starved. This applies until an acknowledgement is much later
-/// than the pause explains.
-/// <para>A pool that starves gradually shows no pause. But a stream does not fill a link that has carried it without a
-/// queue. So any late member is allowed its former rate multiplied by its lag. This is part of rule 5 of
-/// docs/internals/flow-control.md.</para>
+/// <para>A publisher must slow down for a full link. It need not slow down for a frozen process, whose backlog delays
+/// no other member. Two rules tell the cases apart. They are part of rule 5 of docs/internals/flow-control.md.</para>
+/// <para>First, acknowledgements on a filling link become late before they stop. So a member that stops right after a
+/// fast acknowledgement has <em>stalled</em>: it has frozen, or its thread pool is starved. Its allowance grows with
+/// the length of the pause. This ends when an acknowledgement is much later than the pause explains.</para>
+/// <para>Second, a thread pool can starve gradually, without a pause. But a link that has carried a rate without a
+/// queue is not full at that rate. So any late member is allowed twice that rate multiplied by its lag.</para>
 /// </remarks>
 internal struct StallAllowance()
 {

@@ -6,14 +6,15 @@ namespace NodeGroups.Gossip;
 /// stripe has a tree with different forwarders, and all members of a zone compute the same trees from the view and the
 /// rumor's id.</summary>
 /// <remarks>
-/// The members other than the origin are ordered by a ring and the rumor's id. With d stripes, the inner members of
-/// stripe s are at the positions s, s + d, s + 2d and so on. The first is the root, and gets the stripe from the
-/// origin. The other inner members, then the leaves, are divided evenly among the inner members. An inner member has d
-/// or d + 1 children in one tree and none in the others, so it uploads at most (d + 1) / d payloads. The origin uploads
-/// one, or one per zone, because each zone has its own trees. (SplitStream: Castro et al., SOSP 2003.)
-/// <para>With up to <see cref="FlatLimit"/> members besides the origin, each is the root of its own stripe, with
-/// all others as children. That takes two hops, and each uploads less than one payload (scatter and
-/// all-gather).</para>
+/// <para>The trees spread the upload evenly over the members, as in SplitStream (Castro et al., SOSP 2003). The origin
+/// uploads one payload, or one per zone, because each zone has its own trees.</para>
+/// <para>With up to <see cref="FlatLimit"/> members besides the origin, each member gets one stripe from the origin and
+/// sends it to all others (scatter and all-gather). That takes two hops, and each member uploads less than one
+/// payload.</para>
+/// <para>A larger group has d = 4 stripes. The members other than the origin are ordered by a ring and the rumor's id.
+/// The forwarders of stripe s are at the positions s, s + d, s + 2d and so on. The first forwarder gets the stripe from
+/// the origin. The other forwarders, then the leaves, are divided evenly among the forwarders as children. A forwarder
+/// has d or d + 1 children in one tree and none in the others, so it uploads at most (d + 1) / d payloads.</para>
 /// </remarks>
 internal static class StripePlan
 {

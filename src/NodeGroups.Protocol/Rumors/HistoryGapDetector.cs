@@ -4,10 +4,13 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Warns when this node may have missed rumors that were published after the application started, but before
 /// the node joined the group.</summary>
-/// <remarks>Such rumors count as history (published before the join), so their loss is not reported otherwise. This
-/// happens after a long warm-up, and after two clusters merge. Members evict the oldest rumors first, so nothing is
-/// missing if a rumor older than the application has arrived. Otherwise the warning starts at half of the retention,
-/// because fetching takes time, too.</remarks>
+/// <remarks>
+/// <para>Rumors from before the join count as history, and their loss is not reported. But the application may expect
+/// them if it was already running, as after a long warm-up or when two clusters merge.</para>
+/// <para>The warning is given if the application is too old, or the store too full, for members to still retain all
+/// those rumors. The thresholds are half of the retention limits, because fetching takes time, too. A full store causes
+/// no warning if a rumor older than the application has arrived, because members evict the oldest rumors first.</para>
+/// </remarks>
 internal sealed class HistoryGapDetector(GroupScope group)
 {
     private int _seenHistories;

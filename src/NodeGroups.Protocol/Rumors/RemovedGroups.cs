@@ -4,10 +4,14 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Remembers the groups that this node has left, so that after a return it neither delivers rumors twice nor
 /// reuses sequence numbers.</summary>
-/// <remarks>A group's state is kept for at most <see cref="GossipSettings.OriginMemory"/>. Its publication count is
-/// then kept six times as long, because other nodes may remember the numbers. After that, or beyond 65,536 counts,
-/// numbering starts at the next multiple of 2^32 above the highest forgotten count. Receivers recognize such a start,
-/// and do not report the numbers below it as lost.</remarks>
+/// <remarks>
+/// <para>A group's whole state is kept for at most <see cref="GossipSettings.OriginMemory"/>. This node's last sequence
+/// number in the group is then kept six times as long, because other nodes may remember it. At most 65,536 such numbers
+/// are kept.</para>
+/// <para>Once a number is forgotten, any group without a remembered number starts at the next multiple of 2^32 above
+/// the highest forgotten number. Receivers recognize such a start, and do not report the numbers below it as
+/// lost.</para>
+/// </remarks>
 internal sealed class RemovedGroups(GossipSettings settings)
 {
     private const int CountLimit = 65_536;

@@ -4,9 +4,10 @@ namespace NodeGroups.Gossip;
 /// A gossip strategy that can make one routing decision for a run: consecutive rumors that arrived together.
 /// </summary>
 /// <remarks>
-/// Of the rumors that the strategy treats alike, the engine passes it only the last. If the strategy sends that payload
-/// to a member, the member gets all of those rumors. The same applies to duplicates. Rumors that arrived by repair, and
-/// duplicates of rumors that have strategy state, are passed one by one.
+/// <para>The engine asks the strategy how many rumors of a run it would route alike, and passes it only the last of
+/// those. If the strategy sends that payload to a member, the member gets all of those rumors.</para>
+/// <para>Runs of duplicates are handled in the same way, unless the strategy has stored state for them. Such
+/// duplicates, and rumors that arrived by repair, are passed one by one.</para>
 /// </remarks>
 internal interface IRunAware : IGossipStrategy
 {

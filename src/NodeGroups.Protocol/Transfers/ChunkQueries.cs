@@ -6,10 +6,12 @@ namespace NodeGroups.Gossip;
 /// Matches the chunk lists that one peer sends for one large payload to the requests that caused them.
 /// </summary>
 /// <remarks>
-/// A peer replies with the list of its chunks to two kinds of request: a query, which names the chunk after the last,
-/// and a request for strays (chunks that the trees did not deliver). A list does not identify its request, so lists are
-/// matched in order. After a lost message, lists are attributed to earlier requests, and so prove less than they could,
-/// until the next chunk arrives.
+/// <para>A peer replies with the list of its chunks to two kinds of request. One is a query, which requests the
+/// nonexistent chunk after the last. The other is a request for strays, the chunks that the trees did not
+/// deliver.</para>
+/// <para>A list does not identify its request, so lists are matched in order. After a lost message, lists are matched
+/// to requests that are too early. That is safe, but reveals fewer lost chunks. The next chunk that arrives corrects
+/// the matching.</para>
 /// </remarks>
 internal sealed class ChunkQueries
 {

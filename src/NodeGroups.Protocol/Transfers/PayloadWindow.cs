@@ -11,7 +11,7 @@ namespace NodeGroups.Gossip;
 /// fetch so many payloads concurrently that each would time out as stalled on a link of low bandwidth.
 /// </remarks>
 /// <param name="recentSenders">The peers from which any message has recently arrived.</param>
-/// <param name="membership">The node's membership.</param>
+/// <param name="membership">Tells whether a full link or this process's lag explains a member's silence.</param>
 internal sealed class PayloadWindow(RecentPeers recentSenders, IMembership membership)
 {
     /// <summary>

@@ -5,12 +5,13 @@ namespace NodeGroups.Gossip;
 /// <summary>Limits the memory that one node uses for large payloads, across all its groups.</summary>
 /// <remarks>
 /// <para>If memory were reserved chunk by chunk, several partial payloads could fill it, and none would complete. So
-/// memory for the whole payload is reserved when the payload is announced. A few announcements from one node could then
-/// reserve everything. So the payloads that one node has published or announced may together reserve only half of the
-/// memory, where a payload counts until a quarter of it has arrived.</para>
+/// memory for the whole payload is reserved when the payload is announced.</para>
+/// <para>A few announcements from one node could then reserve everything without sending any data. So the payloads that
+/// one node has published or announced may reserve only half of the memory. A payload stops counting toward that half
+/// when a quarter of it has arrived.</para>
 /// <para>A small heap lowers the limit, but not the maximum payload size. A payload that exceeds half of the limit is
-/// oversized, and counts as half of the limit. At a time, this node holds at most one oversized payload of its own and
-/// one from other origins.</para>
+/// oversized, and counts as half of the limit. This node holds at most one oversized payload of its own and one from
+/// other origins.</para>
 /// </remarks>
 internal sealed class TransferBudget(long limit, long? heapShare, NodeCounters counters, IEffects effects)
 {

@@ -4,9 +4,9 @@ namespace NodeGroups.Protocol;
 
 /// <summary>Identifies a request or reply among the frames queued for one address, so that the send queue can drop the
 /// frames of cancelled calls.</summary>
-/// <param name="Receiver">The receiver's id, as the frame has it.</param>
+/// <param name="Receiver">The ID of the node to which the frame is sent.</param>
 /// <param name="CallId">The call's number.</param>
-/// <param name="IsReply">Whether the receiver has made the call.</param>
+/// <param name="IsReply">True for a reply; false for a request or its cancellation.</param>
 internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsReply)
 {
     private const int ReceiverOffset = 12;

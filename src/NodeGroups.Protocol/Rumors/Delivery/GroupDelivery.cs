@@ -6,11 +6,13 @@ namespace NodeGroups.Gossip;
 /// <summary>Delivers the rumors of one group to the application, so that each sequence number of each origin appears
 /// once: as a rumor, or as a reported loss. Missing rumors from before this node joined are not reported as
 /// lost.</summary>
-/// <remarks>An origin's low watermark is the number up to which all rumors have arrived or are abandoned. In publisher
-/// order, a message is delivered when the watermark reaches it. Missing rumors are abandoned through this class, so
-/// that it can report the loss. A gap is abandoned when peers have evicted its rumors, when too much waits behind it,
-/// and after <see cref="GossipSettings.Retention"/> unless its origin still retains them. A shorter time would lose
-/// rumors that repair can still fetch.</remarks>
+/// <remarks>
+/// <para>An origin's low watermark is the number up to which all its rumors have arrived or are abandoned. In publisher
+/// order, a message is delivered when the watermark reaches it.</para>
+/// <para>Missing rumors form a gap. This class abandons a gap, and reports the loss, in three cases: peers have evicted
+/// its rumors, too much waits behind it, or it has lasted for <see cref="GossipSettings.Retention"/>. A shorter time
+/// would lose rumors that repair can still fetch. The wait is longer while the origin still retains the rumors.</para>
+/// </remarks>
 internal sealed class GroupDelivery(GroupScope group)
 {
     private const int FewGaps = 64;

@@ -4,8 +4,10 @@ namespace NodeGroups.Gossip;
 
 /// <summary>The reorder buffer of one origin. It keeps rumors until earlier rumors have arrived and earlier large
 /// payloads are complete, so that they are delivered in order.</summary>
-/// <remarks>Behind a gap in the numbers all topics wait, as a missing rumor's topic is unknown. Behind an incomplete
-/// large payload only its topic waits.</remarks>
+/// <remarks>
+/// A missing rumor delays all topics, because its topic is unknown. An incomplete large payload delays only its own
+/// topic.
+/// </remarks>
 internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumors total)
 {
     private readonly PriorityQueue<Entry, ulong> _behindGap = new();

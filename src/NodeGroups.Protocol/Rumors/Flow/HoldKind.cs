@@ -1,7 +1,8 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>The reason for which a member requests that a publisher pause. It is the value of a
-/// <see cref="GossipMessageKind.Hold"/> message. Released versions treat any value but 0 as a hold.</summary>
+/// <summary>The reason for which a member requests that a publisher pause (a hold). It is the value of a
+/// <see cref="GossipMessageKind.Hold"/> message. Nodes of 0.1.1443 or older treat an unknown value as a plain
+/// hold.</summary>
 internal enum HoldKind : ulong
 {
     /// <summary>The hold ends.</summary>

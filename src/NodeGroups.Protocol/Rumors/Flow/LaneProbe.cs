@@ -17,10 +17,13 @@ internal enum Lanes
 /// <summary>Measures whether the two trees (lanes) to which <see cref="SaturationDetector"/> has moved this node's
 /// stream of rumors carry more than the stream's usual route did. If not, it tries each tree alone, and then returns to
 /// the usual route.</summary>
-/// <remarks>A slow forwarder delays the acknowledgements of all members behind it, so they do not identify the
-/// forwarder. But a member forwards in only one lane. If CPU time is the limit, no lane helps.</remarks>
+/// <remarks>
+/// One slow forwarder can make the lanes useless. Acknowledgements do not identify that member, because it delays all
+/// members behind it, too. But it forwards in only one lane, so using the other lane alone avoids it. If CPU time is
+/// the limit, no lane helps.
+/// </remarks>
 /// <param name="usualRate">The bytes per second that the usual route carried.</param>
-/// <param name="published">The bytes published before the measurement.</param>
+/// <param name="published">The total bytes that the stream had published when it moved to the lanes.</param>
 internal sealed class LaneProbe(double usualRate, double published)
 {
     private const double LeastGain = 1.25;

@@ -4,9 +4,11 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Tracks the acknowledgements that one origin has requested from this node, and decides when to send
 /// them.</summary>
-/// <remarks>A request is acknowledged when all its rumors have arrived or are lost. But a member that is slow or waits
-/// for a repair must not seem silent. So it also acknowledges its progress when a request is repeated, and while much
-/// data arrives, because the next request may be queued behind that data.</remarks>
+/// <remarks>
+/// A request is acknowledged when all its rumors have arrived or are lost. But a member that is slow, or waits for a
+/// repair, must not seem silent. So this node also acknowledges its progress so far in two cases: when a request is
+/// repeated, and while much data arrives. The next request may be queued behind that data.
+/// </remarks>
 internal sealed class PendingAcks
 {
     /// <summary>The most pending requests. If the oldest is dropped, the next acknowledgement covers it.</summary>

@@ -6,13 +6,15 @@ namespace NodeGroups.Gossip;
 /// The stream is then <em>saturated</em>, and is divided into batches (slices) that alternate between two trees
 /// (lanes), or between the relays of each zone.</summary>
 /// <remarks>
-/// Every burst fills its send window, so only a full window with late acknowledgements indicates a full link. The
-/// better route removes this symptom, although that route is still needed. So the stream stays saturated while it
-/// waits, or while it has at least half of the rate that the usual route carried.
-/// <para>After a short pause, that rate alone saturates the stream again, because its window has grown on the
-/// better route and would block the usual route for seconds. The rate counts only from the second saturation in a
-/// row, because after a stall it is merely the stream's own rate. A <see cref="UsualRouteProbe"/> discards a rate
-/// that is still too low. Amounts are bytes.</para>
+/// <para>Saturation starts when the send window is full and acknowledgements are late. A full window alone proves
+/// nothing, because every burst fills it. The new route removes these symptoms, although it is still needed. So
+/// saturation lasts while the publisher has to wait, or publishes at least half as fast as the usual route could
+/// carry.</para>
+/// <para>After a short pause, reaching that rate is enough to saturate the stream again. Its window has grown on the
+/// new route, and would block the usual route for seconds.</para>
+/// <para>The measured rate of the usual route can be too low: after a member has stalled, it is merely the stream's own
+/// rate. So the rate is used only from the second saturation in a row, and a <see cref="UsualRouteProbe"/> checks it.
+/// Amounts are bytes.</para>
 /// </remarks>
 internal sealed class SaturationDetector
 {

@@ -4,11 +4,15 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Decides when a publisher stops waiting for the acknowledgements of an unresponsive member of a
 /// group.</summary>
-/// <remarks>A member that has unacknowledged rumors and sends nothing is <em>quiet</em>. After a timeout it is
-/// <em>silent</em>, and can lose rumors. A full link looks the same, so the timeout is short only with evidence against
-/// a full link. This is rule 5 of docs/internals/flow-control.md.</remarks>
+/// <remarks>
+/// A member that has unacknowledged rumors and sends nothing is <em>quiet</em>. After a timeout it is <em>silent</em>:
+/// the publisher continues without it, and the member can lose rumors. A member behind a full link is quiet, too. So
+/// the timeout is short only if there is evidence that the link is not full. This is rule 5 of
+/// docs/internals/flow-control.md.
+/// </remarks>
 /// <param name="group">The group.</param>
-/// <param name="hasUnacked">Returns whether a member is awaited and has unacknowledged rumors.</param>
+/// <param name="hasUnacked">Returns whether the publisher awaits acknowledgements from the member with a given
+/// index.</param>
 internal sealed class SilentMembers(GroupScope group, Predicate<int> hasUnacked)
 {
     /// <summary>The time that the largest frame of a stream takes at 1 Mbit/s.</summary>

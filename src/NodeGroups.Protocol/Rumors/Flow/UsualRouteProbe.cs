@@ -5,10 +5,11 @@ namespace NodeGroups.Gossip;
 /// <summary>Checks periodically whether a stream of rumors that <see cref="SaturationDetector"/> has moved to two trees
 /// (lanes), and that never waits there for acknowledgements, could return to its usual route.</summary>
 /// <remarks>
-/// The rate of the usual route is measured only while the stream takes that route. If two pauses of the members make
-/// the rate seem low, the stream would stay on its lanes forever. So it sends a short series of rumors on the usual
-/// route, as a separately acknowledged batch (a packet train). At the measured rate, the series would build a queue. If
-/// the acknowledgements show no queue, the measured rate is wrong.
+/// <para>A stream stays on its lanes while it is too fast for the measured rate of its usual route. That rate is not
+/// measured again on the lanes. If pauses of the members made it too low, the stream would stay there forever.</para>
+/// <para>So a probe sends a short series of rumors on the usual route, as a separately acknowledged batch (a packet
+/// train). If the measured rate is right, the series builds a queue. If the acknowledgements show no queue, the rate is
+/// discarded.</para>
 /// <para>A probe delays a stream that really needs its lanes, so the interval doubles after each probe. Amounts are
 /// bytes.</para>
 /// </remarks>

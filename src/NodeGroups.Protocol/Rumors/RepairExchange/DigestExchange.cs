@@ -5,15 +5,12 @@ namespace NodeGroups.Gossip;
 /// <summary>Writes the digests of one group, and compares a peer's digest with the rumors that this node has had
 /// (anti-entropy; Demers et al., 1987).</summary>
 /// <remarks>
-/// Each side requests what it lacks, and the receiver of a digest replies once with its own digest if it has more. If
-/// not all origins fit into a digest, the next digest continues with the rest.
-/// <para>A digest lists an origin without retained rumors only if this node or the receiver lacks some of its rumors,
-/// so that they are counted as lost. Such an entry holds only a low watermark (the number up to which all rumors have
-/// arrived or are lost), and does not extend how long the origin is remembered. Otherwise members would remind each
-/// other of it forever.</para>
-/// <para>An entry offers only as many rumors as every member tracks, because a joining node would otherwise start
-/// further back than its window reaches. If more are retained, a second entry for the same origin says so. Released
-/// versions skip that entry.</para>
+/// <para>Each side requests what it lacks. The receiver of a digest replies once with its own digest if it has more. If
+/// not all origins fit into a digest, the next digest continues with the rest.</para>
+/// <para>A digest normally lists the origins whose rumors this node retains. Another origin is listed only if this node
+/// or the receiver lacks some of its rumors. The entry lets the node that lacks them count them as lost. It holds only
+/// a low watermark: the number up to which all rumors have arrived or are lost. It does not extend how long the origin
+/// is remembered, or members would remind each other of the origin forever.</para>
 /// </remarks>
 internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, GroupDelivery delivery)
 {
@@ -158,6 +155,10 @@ internal sealed class DigestExchange(GroupScope scope, MissingRumors missing, Gr
         }
     }
 
+    /// <summary>Adds an origin's entry if it fits. The entry offers at most the latest 16,384 rumors, which a node
+    /// tracks by default. With more, a joining node would start further back than its window reaches. If more are
+    /// retained, a second entry names the oldest. Only receivers that track more use it; 0.1.1067 or older never
+    /// does.</summary>
     private static bool TryAdd(List<DigestEntry> entries, OriginLog log, ref int words)
     {
         ulong top = log.Window.Top;

@@ -2,11 +2,14 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Checks that up to two other members of a group (this node's witnesses) know of the rumors that this node
-/// has had. A member thus learns even of a rumor that expired before it could arrive, and reports the loss; see
+/// <summary>Checks that up to two other members of a group, this node's witnesses, have received or reported as lost
+/// every rumor that this node has had. A witness thus notices even a rumor that expired before it could arrive; see
 /// <see cref="Witness"/>.</summary>
-/// <remarks>While a witness is unreachable, this node compares digests with the member that replied last. Repair rounds
-/// would find that member only at random, and they end when nothing is retained.</remarks>
+/// <remarks>
+/// While a witness is unreachable, the member that replied last is its substitute, and this node compares digests with
+/// the substitute. Ordinary repair rounds are not enough: they would find a reachable member only at random, and they
+/// end when nothing is retained.
+/// </remarks>
 internal sealed class GroupWitnesses(GroupScope group, DigestExchange exchange)
 {
     private readonly Witness[] _witnesses =

@@ -5,10 +5,12 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Tracks which members this node can reach directly, and schedules the checks of each group's
 /// <see cref="Witness"/> members, with which this node compares its rumors to detect losses.</summary>
-/// <remarks>A member that replies only to indirect probes stays alive, but gossip needs direct links. The failure
-/// detector's probes verify most links at no cost. The <see cref="Prober"/> pings (queries) the others, once for all
-/// groups, and reports which do not reply. Without a sign of a fault, only one link is queried in ten probe
-/// intervals.</remarks>
+/// <remarks>
+/// A member that replies only to indirect probes stays alive, but gossip needs direct links. The failure detector's
+/// probes verify most links at no cost. Any other link to a witness is tested with a query: a direct ping by the
+/// <see cref="Prober"/>, shared by all groups. Without a sign of a fault, only one link is queried in ten probe
+/// intervals.
+/// </remarks>
 internal sealed class PeerLinks(GossipSettings settings, TimeSpan probeInterval, MemberTable table, Action<Member> query)
 {
     private const int ProbesPerQuery = 10;

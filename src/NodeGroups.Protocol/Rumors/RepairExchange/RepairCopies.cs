@@ -5,9 +5,11 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Limits how often this node sends the same rumor in reply to repair requests. It applies to rumors of the
 /// strategy Auto that exceed 8 KiB, or that belong to a stream which saturates its origin's link.</summary>
-/// <remarks>All members behind a slow or stopped forwarder miss the same rumors, and repeat their requests while the
-/// replies are queued. A copy for each request would block the link for seconds. Members without a reply fetch the
-/// rumor from members that got one.</remarks>
+/// <remarks>
+/// All members behind a slow or stopped forwarder miss the same rumors, and repeat their requests while the replies are
+/// queued. A copy for each request would block the link for seconds. So each second, a member gets a rumor at most
+/// once, and repair sends it to at most two members. The others fetch it from those members.
+/// </remarks>
 internal sealed class RepairCopies
 {
     private const int CopiesPerPeriod = 2;

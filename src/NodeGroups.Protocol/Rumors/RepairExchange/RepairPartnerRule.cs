@@ -4,17 +4,18 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Computes the member with which a node compares digests in one round of repair.</summary>
 /// <remarks>
-/// The partner depends on the latest rumor and the round, so that nodes with the same rumors form a cycle in which each
-/// is contacted exactly once. The first eight rounds go to the next member on each ring. These members are the same for
-/// every rumor, so connections to them soon exist. By then nearly all gaps are closed. The next eight rounds go to
-/// random connected members, because a cycle would need new connections. Later rounds are rare, and go anywhere on a
-/// ring.
+/// <para>Nodes with the same latest rumor choose the same ring in each round, so that each node is contacted exactly
+/// once.</para>
+/// <para>The first eight rounds go to the next member on each of the eight rings. These members are the same for every
+/// rumor, so connections to them soon exist. By then nearly all gaps are closed. The next eight rounds go to random
+/// connected members, to avoid new connections. Later rounds are rare, and go any distance along a ring.</para>
 /// <para>Above 100 members, the first eight rounds go to the <see cref="Neighbours"/>, and later rounds alternate
 /// between recently probed peers and neighbours.</para>
 /// </remarks>
-/// <param name="self">The node.</param>
-/// <param name="latest">Its latest rumor; without an origin if it has none.</param>
-/// <param name="round">The number of rounds since then.</param>
+/// <param name="self">The node that sends the digest.</param>
+/// <param name="latest">The latest rumor that the node has published, or received other than by repair; without an
+/// origin if there is none.</param>
+/// <param name="round">The round's number, which restarts at 0 with each new rumor.</param>
 internal readonly struct RepairPartnerRule(NodeId self, in RumorId latest, ulong round)
 {
     private const ulong FirstFreeRound = 2 * RingTable.RingCount;

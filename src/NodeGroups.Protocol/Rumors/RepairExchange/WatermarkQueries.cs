@@ -5,14 +5,16 @@ namespace NodeGroups.Gossip;
 /// <summary>Requests from other members how far each origin has published (its low watermark) when this node joins a
 /// group, so that rumors from before the join (history) are not reported as lost.</summary>
 /// <remarks>
-/// The first sequence number whose loss counts is an origin's <em>start</em>. One reply from a member that knows all
-/// starts completes the query. A new group has no such member, so replies from all members also suffice. After three
-/// attempts, so do replies from all members of the latest attempt. Nodes of 0.1.1067 or older do not reply. Until
-/// completion, an origin starts at the first number that this node sees. Afterwards, a member that no reply has named
-/// starts at 1.
-/// <para>When two clusters merge, the query is repeated. A merge is assumed if several members, and at least a quarter
-/// of all, are new within a short time. So the history of a much smaller cluster counts as lost. A young group can
-/// merge, too, because nodes that start together often find each other before they find the running nodes.</para>
+/// <para>An origin's <em>start</em> is its first sequence number whose loss this node reports. Until the query is
+/// complete, an origin starts at the first number that this node sees. Afterwards, a member that no reply has named
+/// starts at 1.</para>
+/// <para>One reply from a member that knows all starts completes the query. A new group has no such member, so replies
+/// from all members also suffice. After three attempts, it is enough that the members queried last have replied. Nodes
+/// of 0.1.1067 or older never reply.</para>
+/// <para>The query is repeated when two clusters merge. A merge is assumed if at least two members, and a quarter of
+/// all, are new within a short time. A merge with a much smaller cluster is not detected, so its history counts as
+/// lost. Even a new group can merge, because nodes that start together often find each other before they find the
+/// running nodes.</para>
 /// </remarks>
 internal sealed class WatermarkQueries(GroupScope group, RepairPartners partners)
 {

@@ -5,10 +5,12 @@ namespace NodeGroups.Gossip;
 /// <summary>Verifies that this node's predecessor on one ring (its witness) has reached this node's low watermarks, so
 /// that lost rumors are noticed. A low watermark is the sequence number up to which a node has received or lost all
 /// rumors of an origin.</summary>
-/// <remarks>A ring crosses every partition of a group. So if one side has missed a rumor, one member of that side is
-/// the witness of a node that had it. Without a fault, the witness shows its watermarks in the digest that it sends
-/// along the ring after each rumor, at no extra cost. Otherwise the two nodes exchange watermarks until they
-/// agree.</remarks>
+/// <remarks>
+/// <para>However a group is partitioned, a ring leads from each side to the other. So if one side has missed a rumor,
+/// some member of that side is the witness of a node that had the rumor.</para>
+/// <para>Normally the check costs nothing, because the witness's regular digests already show its watermarks to this
+/// node. If they do not, the two nodes exchange watermarks until they agree.</para>
+/// </remarks>
 internal sealed class Witness(GroupScope group, DigestExchange exchange, int ring)
 {
     /// <summary>How often the interval between attempts doubles. Nodes of 0.1.1067 or older never reply.</summary>

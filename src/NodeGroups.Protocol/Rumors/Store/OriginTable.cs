@@ -4,10 +4,13 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Holds an <see cref="OriginLog"/> for each node that has published in a group, and limits the number of
 /// origins that are not known as members of the cluster.</summary>
-/// <remarks>A rumor may arrive before this node knows its origin as a member. So up to
-/// <see cref="GossipSettings.StrangersLimit"/> unknown origins are allowed. A further unknown origin replaces an older
-/// one only if no message has named the older one for <see cref="GossipSettings.Retention"/>, because a late copy would
-/// otherwise be delivered twice. Repair fetches refused rumors when their origin proves to be a member.</remarks>
+/// <remarks>
+/// <para>A rumor may arrive before this node knows its origin as a member. So up to
+/// <see cref="GossipSettings.StrangersLimit"/> unknown origins are allowed. Rumors of further unknown origins are
+/// refused, and repair fetches them when their origin proves to be a member.</para>
+/// <para>At the limit, an unknown origin is forgotten if no message has named it for
+/// <see cref="GossipSettings.Retention"/>. If it were forgotten earlier, a late copy could be delivered twice.</para>
+/// </remarks>
 internal sealed class OriginTable(GossipSettings settings, NodeId self, Predicate<NodeId> isMember)
 {
     private readonly Dictionary<NodeId, OriginLog> _byOrigin = [];

@@ -2,10 +2,13 @@ namespace NodeGroups.Gossip;
 
 /// <summary>A sliding window that records which sequence numbers of one origin this node has seen. All rumors up to its
 /// low watermark have arrived or are lost, and a bitmap marks the arrivals above it.</summary>
-/// <remarks>The bitmap covers at most <c>size</c> numbers. A number up to twice as far above the watermark moves the
-/// window, and missing numbers that fall below the watermark are lost. A still higher number is refused, so that one
-/// wrong number does not clear the window. A node that is so far behind learns the new watermark from digests. The
-/// window does not expire, so duplicates are recognized as long as the origin is remembered.</remarks>
+/// <remarks>
+/// <para>The bitmap covers at most <c>size</c> numbers above the watermark. A higher number moves the window up, and
+/// missing rumors that fall below the new watermark are lost.</para>
+/// <para>A number more than twice <c>size</c> above the watermark is refused, so that one wrong number does not clear
+/// the window. A node that really is so far behind learns the new watermark from digests. The window does not expire,
+/// so duplicates are recognized as long as the origin is remembered.</para>
+/// </remarks>
 internal sealed class OriginWindow(int size)
 {
     private ulong[] _bits = [];

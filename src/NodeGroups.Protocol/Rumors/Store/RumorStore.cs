@@ -4,11 +4,13 @@ namespace NodeGroups.Gossip;
 
 /// <summary>Stores the rumors of one group: the ids of those that this node has had, and the payloads that it retains
 /// so that other members can fetch them.</summary>
-/// <remarks>Payloads are limited by number, bytes and age, and the oldest is evicted first, except that this node's own
-/// rumors stay longer while members need them. The age counts from the publication. If it counted from the arrival,
-/// each starting node would keep a rumor alive for the next one. Ids are kept longer: those of members always, and
-/// those of other origins until none of their rumors was received or offered for
-/// <see cref="GossipSettings.OriginMemory"/>.</remarks>
+/// <remarks>
+/// <para>Payloads are limited by number, bytes and age, and the oldest is evicted first. This node's own rumors stay
+/// longer while members need them. The age counts from the publication. If it counted from the arrival, each starting
+/// node would keep a rumor alive for the next one.</para>
+/// <para>Ids are kept longer than payloads. An origin's ids stay while it is a member. After that, they stay until none
+/// of its rumors was received or offered for <see cref="GossipSettings.OriginMemory"/>.</para>
+/// </remarks>
 internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Predicate<NodeId> isClusterMember, RetentionBudget? budget = null)
 {
     private const int FreeLimit = 256;

@@ -8,14 +8,17 @@ namespace NodeGroups.Gossip;
 /// </summary>
 /// <remarks>
 /// <para>Members may measure size, rate and loss differently, but a tree works only if all members agree. So the route
-/// travels with every copy. If a copy has no route, or a route that this version does not know, a node routes it like a
-/// single rumor of its own. On rings, the origin sends twice as many copies as other nodes, and outside a fast stream
-/// the receivers acknowledge them.</para>
-/// <para>In groups of up to 100 members, zones take precedence (<see cref="ZoneRelays"/>), followed by a stream that
-/// saturates the origin's link (<see cref="TwinTreeChoice"/>). Otherwise <see cref="RouteChoice"/> decides. It limits
-/// broadcasts, because they put all the work on the origin and delay its other messages.</para>
+/// travels with every copy. If a copy has no route that this version knows, the receiver chooses a route as for a
+/// single rumor of its own.</para>
+/// <para>The origin uses the first rule that applies. A group of up to 100 members in several zones uses
+/// <see cref="ZoneRelays"/>. In a group of 4 to 256 members, a stream that saturates the origin's link uses
+/// <see cref="TwinTreeChoice"/> if loss is low. Otherwise <see cref="RouteChoice"/> decides. It limits broadcasts,
+/// because they put all the work on the origin and delay its other messages.</para>
+/// <para>On rings, the origin sends twice as many copies as other nodes. Outside a fast stream, the receivers
+/// acknowledge these copies.</para>
 /// </remarks>
-/// <param name="fanout">The number of rings for small rumors; null, or a reliability, to compute it.</param>
+/// <param name="fanout">The number of rings for small rumors. If it is null or given as a reliability, the strategy
+/// computes the number.</param>
 internal sealed class AutoStrategy(Fanout? fanout) : IRunAware
 {
     private readonly StreamBlocks _blocks = new();

@@ -11,8 +11,8 @@ namespace NodeGroups.Gossip;
 /// so the inner members of one tree are leaves of the other. If a stream alternates between the trees, no member
 /// uploads more than one copy of the stream, and each member sends on only two connections.
 /// </remarks>
-/// <param name="Number">Twice the index of the ring, plus 1 for the backward tree. Adding <see cref="Count"/> gives
-/// another number for the same tree.</param>
+/// <param name="Number">Identifies the tree: twice the index of the ring, plus 1 for the backward tree. Numbers that
+/// differ by <see cref="Count"/> mean the same tree.</param>
 internal readonly record struct TwinTree(int Number)
 {
     public const int Count = 2 * RingTable.RingCount;

@@ -10,17 +10,18 @@ namespace NodeGroups.Gossip;
 /// </summary>
 /// <remarks>
 /// <para>An announcement can overtake the payload, which travels along the tree. A request that is sent too early
-/// therefore causes a redundant copy (Leitão, Pereira and Rodrigues, 2007). So the timeout adapts: it is three times
-/// the longest lag of the last 256 to 512 payloads behind their expected arrival.</para>
+/// causes a redundant copy (Leitão, Pereira and Rodrigues, 2007). So the timeout adapts to the lag, which is the time
+/// by which a payload arrives later than expected. The timeout is three times the longest of the last 256 to 512
+/// lags.</para>
 /// <para>While a route is being repaired, a lag includes the timeouts of other nodes, and the timeouts would amplify
-/// each other. So the timeout is at most eight times the longest time from a request to its reply, unless the minimum
-/// in <paramref name="waits"/> is longer. A requested payload does not count as a lag, unless the unrequested copy also
-/// arrives, which shows that the request was too early.</para>
+/// each other. So the learned timeout is at most eight times the longest time from a request to its reply. A requested
+/// payload does not count as a lag, unless the unrequested copy also arrives, which shows that the request was too
+/// early.</para>
 /// <para>In the 64 bits of state of a rumor, bit 0 means that it arrived as a reply, bit 1 that it arrived by repair,
 /// and bit 2 that a reply is still expected. After a reply or a repair, the higher bits hold the expected arrival
 /// time.</para>
 /// </remarks>
-/// <param name="waits">The bounds of the waiting times.</param>
+/// <param name="waits">The minimum and maximum timeouts, which override the learned timeout.</param>
 internal sealed class AnnouncementTable(AnnouncementWaits waits)
 {
     private const ulong ReplyBit = 1;

@@ -1,6 +1,7 @@
 namespace NodeGroups.Gossip;
 
-/// <summary>A timeout of a gossip strategy, expressed in multiples of the measured network latency.</summary>
+/// <summary>A timeout of a gossip strategy, expressed as the sum of two multiples of the measured network
+/// latency.</summary>
 /// <param name="Means">The multiple of the mean latency.</param>
 /// <param name="Bounds">The multiple of the latency's upper bound.</param>
 internal readonly record struct LatencyMultiple(double Means, double Bounds)

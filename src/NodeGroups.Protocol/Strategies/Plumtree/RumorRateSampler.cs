@@ -8,8 +8,9 @@ namespace NodeGroups.Gossip;
 /// sparse that a selected rumor has usually reached all members before the next is published.
 /// </summary>
 /// <remarks>
-/// A rumor is selected if its hash ends in enough zero bits. For example, at 8 rumors per time span, four zero bits
-/// select one rumor in 16. Nodes that measure different rates select a subset or superset of each other's samples.
+/// A rumor is selected if its hash ends in enough zero bits. The higher the rate, the more bits are required. For
+/// example, if 8 rumors arrive within Plumtree's wait for an announced rumor, four zero bits select one rumor in 16.
+/// Nodes that measure different rates select a subset or superset of each other's samples.
 /// </remarks>
 internal sealed class RumorRateSampler
 {

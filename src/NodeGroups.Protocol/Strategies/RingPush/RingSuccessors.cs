@@ -16,7 +16,7 @@ internal enum RingReach
 /// <remarks>
 /// The rumor's ID selects the rings and the distance to the successor. So a node whose predecessors for one rumor are
 /// dead has other predecessors for the next rumor, or for the next block of a fast stream (see
-/// <see cref="StreamBlocks"/>).
+/// <see cref="StreamBlocks"/>). In a large group, <see cref="RingReach"/> can restrict the choice to neighbours.
 /// </remarks>
 internal static class RingSuccessors
 {
