@@ -9,8 +9,8 @@ namespace NodeGroups;
 /// <remarks>Other members are asked to dial back. A dial by this node would prove nothing: it may reach itself at an
 /// address that is wrong for others, and behind NAT it may not reach itself at the right address.</remarks>
 /// <param name="context">The node.</param>
-/// <param name="dialBack">Lets a member dial this node. Returns whether that succeeded; null if the member gives no
-/// answer.</param>
+/// <param name="dialBack">Asks a member to dial this node. Returns whether that succeeded; null if the member does not
+/// reply.</param>
 internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>> dialBack)
 {
     private static readonly TimeSpan[] s_pauses =
@@ -92,7 +92,7 @@ internal sealed class AddressCheck(NodeContext context, Func<Member, Task<bool?>
         return others.Find(member => member.Address.Host != context.Address.Host) ?? others.FirstOrDefault();
     }
 
-    /// <summary>Returns null if the member does not answer, or is too old to know the method.</summary>
+    /// <summary>Returns null if the member does not reply, or runs 0.1.0, which lacks the method.</summary>
     private static async Task<bool?> DialBackAsync(NodeContext context, Member member)
     {
         try

@@ -5,10 +5,11 @@ namespace NodeGroups;
 
 /// <summary>Announces this node's shutdown, so that other nodes stop calling it before its handlers stop.</summary>
 /// <remarks>
-/// A node whose code may still send messages <em>drains</em>: it disappears from the views that other instances'
-/// applications see, but stays a member of the protocol. It thus keeps its flow control, receives messages, and learns
-/// of joins and failures. A node that has nothing more to send, or whose cluster is too large, leaves at once, and can
-/// then reach only the members of that moment, over its open connections.
+/// Normally the node <em>drains</em>: it disappears from the views that other instances' applications see, but stays a
+/// member of the protocol. Its code can thus still send messages with flow control, receive messages, and learn of
+/// joins and failures.
+/// <para>The node leaves at once instead if it has nothing more to send, or if the cluster has more than 100 members.
+/// It can then reach only the members of that moment, over its open connections.</para>
 /// </remarks>
 internal sealed class Departure(NodeContext context)
 {
@@ -42,7 +43,7 @@ internal sealed class Departure(NodeContext context)
         ]).ConfigureAwait(false);
     }
 
-    /// <summary>Notifies the members that join during the drain. In a rollback, they may run an earlier release that
+    /// <summary>Notifies the members that join during the drain. In a rollback, they may run 0.1.2338 or older, which
     /// does not support draining.</summary>
     private async Task FollowJoinsAsync(GroupView first)
     {

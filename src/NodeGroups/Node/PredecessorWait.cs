@@ -9,7 +9,7 @@ namespace NodeGroups;
 /// <summary>Retries at startup while the port or the data folder is in use. Servers such as IIS start a new process
 /// while its predecessor is still running.</summary>
 /// <param name="limit">The total time for all waits of one startup; zero to fail at once.</param>
-/// <param name="clock">A clock that runs by itself.</param>
+/// <param name="clock">The platform's clock, which runs even if the node's stands still.</param>
 /// <param name="logger">The node's log.</param>
 internal sealed class PredecessorWait(TimeSpan limit, TimeProvider clock, ILogger logger)
 {

@@ -5,9 +5,9 @@ namespace NodeGroups.Runtime;
 /// <summary>Applies back-pressure to an application's calls, so that their serialized arguments cannot fill a small
 /// heap while they wait for the node's loop. Thread-safe.</summary>
 /// <remarks>Threads can serialize arguments faster than the loop turns them into frames, and the loop's queue limits
-/// only their number. So after a number of bytes, the caller waits for the loop to catch up. That wait depends on no
-/// peer and no other pool thread.</remarks>
-/// <param name="limit">The bytes after which a caller waits.</param>
+/// only their number. So this class adds up their sizes, and blocks the caller at the limit until the loop has caught
+/// up. That wait depends on no peer and no other pool thread.</remarks>
+/// <param name="limit">The bytes of arguments that may be posted between two waits.</param>
 /// <param name="catchUp">Returns when the loop has processed all that was posted.</param>
 internal sealed class ArgumentBackpressure(long limit, Action catchUp)
 {

@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 /// <summary>Turns the outcome of a call into its result, or into an error that names the cause.</summary>
 /// <param name="format">The format of the result.</param>
 /// <param name="method">The name of the called method.</param>
-/// <param name="timeout">The timeout that the caller has chosen.</param>
+/// <param name="timeout">The call's timeout, for error messages.</param>
 internal readonly struct ReplyReader<TReply>(ValueFormat<TReply> format, string method, TimeSpan timeout)
 {
     /// <exception cref="CallFailedException">The call failed.</exception>

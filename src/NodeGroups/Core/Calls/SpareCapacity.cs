@@ -2,9 +2,12 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Decides whether the responsive members have enough capacity to take over the load of slow members.
 /// Thread-safe.</summary>
-/// <remarks>Load is the usual cause of slowness, so moving it to too few members would only move the overload. Slow
-/// members are therefore avoided only if at least two thirds of all members are responsive, and not within a minute
-/// after that condition failed with several slow members. Service discovery compiles this file, too.</remarks>
+/// <remarks>
+/// Load is the usual cause of slowness, so moving it to too few members would only move the overload. Slow members are
+/// therefore avoided only if at least two thirds of all members are responsive.
+/// <para>If too few are responsive and several are slow, no slow member is avoided for the next minute. The service
+/// discovery package also compiles this file.</para>
+/// </remarks>
 /// <typeparam name="TService">Identifies the members that share a load.</typeparam>
 internal sealed class SpareCapacity<TService>
     where TService : notnull

@@ -7,7 +7,8 @@ namespace NodeGroups.Runtime;
 /// level Information, repetitions at level Debug. Thread-safe.</summary>
 /// <param name="logger">The node's log.</param>
 /// <param name="time">The clock.</param>
-/// <param name="findProblem">Returns why an address could not be dialled; null if no dial has failed.</param>
+/// <param name="findProblem">Returns why the last dial to an address failed; null if it succeeded, or there was
+/// none.</param>
 internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddress, string?> findProblem)
 {
     /// <summary>How long a log entry waits for the results of the other seed nodes: longer than a dial takes.</summary>

@@ -14,7 +14,7 @@ namespace NodeGroups.Runtime;
 /// <param name="time">The clock.</param>
 /// <param name="countMembers">Returns the number of members in view.</param>
 /// <param name="findProblem">Returns why an address could not be dialled; null if the last dial succeeded.</param>
-/// <param name="history">Knows which members count as lost. It has recorded each event before this log.</param>
+/// <param name="history">Supplies the failed members that have no successor. Record each event there first.</param>
 internal sealed class MemberLossLog(
     ILogger logger,
     TimeProvider time,

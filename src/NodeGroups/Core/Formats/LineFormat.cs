@@ -7,7 +7,7 @@ namespace NodeGroups;
 /// (<see cref="Fields"/>).</summary>
 /// <remarks>Messages that are needed at startup use these formats, so that a child process need not load the JSON
 /// serializer.</remarks>
-/// <typeparam name="T">A class, as classes share compiled code.</typeparam>
+/// <typeparam name="T">The type of the values. It must be a class, so that all formats share compiled code.</typeparam>
 internal abstract class LineFormat<T> : ValueFormat<T>
     where T : class
 {

@@ -7,10 +7,9 @@ using System.Text.Json.Serialization.Metadata;
 namespace NodeGroups;
 
 /// <summary>Adds public fields, especially those of tuples, to reflection-based JSON metadata.</summary>
-/// <remarks>
-/// <see cref="JsonSerializerOptions.IncludeFields"/> would break types that serialize well without it, if a field
-/// refers back to its owner, holds no data, or has the name of a property. This class omits such fields.
-/// </remarks>
+/// <remarks><see cref="JsonSerializerOptions.IncludeFields"/> would break some types that serialize well without it. A
+/// field may refer back to its owner, hold something unserializable such as a delegate, or have the name of a property.
+/// This class omits such fields from types that have properties.</remarks>
 [RequiresUnreferencedCode(ReflectionJson.Message)]
 [RequiresDynamicCode(ReflectionJson.Message)]
 internal static class PublicFields

@@ -4,7 +4,7 @@ namespace NodeGroups;
 
 /// <summary>The base class of serializers for the payloads of messages, call arguments and replies.
 /// Thread-safe.</summary>
-/// <typeparam name="T">The values.</typeparam>
+/// <typeparam name="T">The type of the values.</typeparam>
 internal abstract class ValueFormat<T>
 {
     /// <summary>Writes a value to an array that the caller owns.</summary>

@@ -14,7 +14,7 @@ internal static class BuiltInMethods
             static () => NothingJson.Default.Nothing,
             static () => LibraryJson.Default.NodeStatus);
 
-    /// <summary>Returns its argument. Older nodes reply that the method is unknown, which also proves that they are
+    /// <summary>Returns its argument. Nodes of 0.1.0 reply that the method is unknown, which also proves that they are
     /// reachable.</summary>
     public static RpcMethod<string, string> Ping { get; } =
         new("nodegroups.ping", TextFormat.Instance, TextFormat.Instance);

@@ -4,19 +4,21 @@ namespace NodeGroups.Runtime;
 /// must synchronize access.</summary>
 /// <remarks>
 /// A plain limit could deadlock: handlers that await calls of their own could fill all slots, while those calls need
-/// slots here or on other nodes. So <see cref="CallOrigin"/> flags the calls that handlers make as <em>nested</em>.
+/// slots here or on other nodes. So <see cref="CallOrigin"/> flags the calls that handlers make as <em>nested</em>. All
+/// other calls are <em>ordinary</em>.
 /// <list type="bullet">
-/// <item>An ordinary invocation keeps its slot until it ends, so the slots bound their number.</item>
-/// <item>A nested invocation borrows the slot of a handler that awaits a call, and frees its slot while it awaits a
-/// call itself. The caller's timeout and the limit of calls to one peer bound their number.</item>
+/// <item>An ordinary invocation keeps its slot until it ends, so the slots bound their number. While it awaits a call,
+/// it lends the slot to nested invocations.</item>
+/// <item>A nested invocation frees its slot while it awaits a call. So only the caller's timeout and the limit of calls
+/// to one peer bound the number of nested invocations.</item>
 /// </list>
-/// A handler may also wait for something that another handler provides, so one handler must not starve the others. With
-/// a limit of 64, a handler with fewer than 8 running invocations may start another until 72 slots are in use, or 80
-/// for a nested call.
+/// A handler may also wait for something that another handler provides, so one handler must not starve the others. A
+/// few reserve slots beyond the limit prevent that; see <see cref="HasSlotFor"/>.
 /// </remarks>
-/// <param name="limit">The number of slots.</param>
-/// <param name="queueLimit">How many invocations of each kind may wait.</param>
-/// <param name="budget">The total size of waiting arguments at which the largest queues refuse calls; null for no
+/// <param name="limit">The number of slots, without the reserves.</param>
+/// <param name="queueLimit">How many ordinary invocations may wait. As many nested invocations may wait in
+/// addition.</param>
+/// <param name="budget">The total bytes of waiting arguments at which the largest queues refuse calls; null for no
 /// limit.</param>
 internal sealed class HandlerSlots(int limit, int queueLimit, long? budget = null)
 {
@@ -165,6 +167,10 @@ internal sealed class HandlerSlots(int limit, int queueLimit, long? budget = nul
         _waitingBytes += bytes;
     }
 
+    /// <summary>Returns whether a queue may start another invocation.</summary>
+    /// <remarks>A reserve is an eighth of the limit, such as 8 of 64. A queue with fewer than 8 running invocations may
+    /// exceed the limit by one reserve (72), or by two if it is nested (80). As a third reserve, 8 nested invocations
+    /// may always run, however many slots are in use.</remarks>
     private bool HasSlotFor(HandlerQueue handlerQueue)
     {
         bool hasFew = handlerQueue.Running < _reserve;

@@ -5,9 +5,9 @@ namespace NodeGroups.Runtime;
 /// <summary>Runs the application's authorization callback for a call to a protected library method, which may read or
 /// change this node, and refuses the call unless the callback allows it. Some callers, such as members, can be
 /// exempt.</summary>
-/// <param name="own">This node, whose requests are always allowed; none to check them too.</param>
+/// <param name="own">This node's ID, which exempts its own calls; the default ID to check those calls too.</param>
 /// <param name="authorize">The callback; null to allow everything.</param>
-/// <param name="option">The name of the callback's option.</param>
+/// <param name="option">The name of the option that sets the callback, for the error message.</param>
 internal sealed class Permission(
     NodeId own, Func<CallContext, bool>? authorize, string option = "NodeOptions.Authorize")
 {

@@ -4,7 +4,8 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Records the latest membership changes, such as joins and failures, and which failed members have not been
 /// replaced. Thread-safe.</summary>
-/// <remarks>The node's loop writes it, so updates must be fast. At most, they search the few recent losses.</remarks>
+/// <remarks>The node's loop writes the history, so updates must be fast. They search only the members that recently
+/// went missing or joined.</remarks>
 /// <param name="time">The node's clock.</param>
 /// <param name="detectionTime">How long it can take to notice that a member has ended.</param>
 internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)

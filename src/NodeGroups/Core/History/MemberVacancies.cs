@@ -4,10 +4,12 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Matches joining members with members that were suspected, failed or left, to determine which failed members
 /// have not been replaced. Not thread-safe.</summary>
-/// <remarks>A restarted instance has a new id, so ids cannot show that it replaces a failed member. Instead, each
-/// missing member leaves a vacancy. A joining member fills one vacancy: the one with its address, or else one with its
-/// name. So a failure counts until as many members with that name are present as before, but for at most an hour. The
-/// successor may join before the failure is detected.</remarks>
+/// <remarks>
+/// A restarted instance has a new id, so ids cannot show that it replaces a failed member. Instead, each missing member
+/// leaves a vacancy. A joining member fills the vacancy with its address, or else one vacancy with its name.
+/// <para>A failed member counts as lost until its vacancy is filled, but for at most an hour. Its successor may also
+/// join shortly before the failure is detected.</para>
+/// </remarks>
 /// <param name="time">The node's clock.</param>
 /// <param name="detectionTime">How long it can take to notice that a member has ended.</param>
 internal sealed class MemberVacancies(TimeProvider time, TimeSpan detectionTime)

@@ -5,9 +5,9 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Divides a heap of less than 2 GiB among a node's buffers and queues, whose default limits could exhaust it.
 /// Thread-safe.</summary>
-/// <remarks>A share is null if only the component's own limits apply: the heap is larger, or the application has
-/// changed those limits. The shares overlap, because components reference the same arrays for the latest
-/// messages.</remarks>
+/// <remarks>Each component gets a share, which is a limit in bytes. The shares overlap, because components reference
+/// the same arrays for the latest messages. A share is null if the heap is larger, or if the application has changed
+/// the component's own limits. Only those limits apply then.</remarks>
 internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
 {
     /// <summary>The heap size from which no shares apply. An eighth of it equals the default limit for large

@@ -7,7 +7,7 @@ namespace NodeGroups.Runtime;
 /// Thread-safe.</summary>
 /// <param name="logger">The node's log.</param>
 /// <param name="time">The clock.</param>
-/// <param name="dials">Records the exception as the reason why the peer is unreachable.</param>
+/// <param name="dials">Records a custom transport's exception as the reason why the peer is unreachable.</param>
 internal sealed class SendFailures(ILogger logger, TimeProvider time, DialProblems dials)
 {
     private readonly RateLimitedLog _log = new(

@@ -5,9 +5,11 @@ namespace NodeGroups.Runtime;
 /// <summary>Divides the time in which a node has to stop among the steps of its shutdown. Leaving a group uses the same
 /// default timeouts.</summary>
 /// <param name="grace">The timeout of the whole shutdown; null to give each step its default timeout.</param>
-/// <param name="hasChildren">Whether child nodes have to stop, which need most of the time.</param>
+/// <param name="hasChildren">Whether the node has children to stop. The earlier steps then get less of the
+/// time.</param>
 /// <param name="time">The clock.</param>
-/// <param name="hostTimeout">See <see cref="HostTimeout"/>.</param>
+/// <param name="hostTimeout">Is cancelled when the application's host stops waiting. See
+/// <see cref="HostTimeout"/>.</param>
 internal sealed class ShutdownBudget(
     TimeSpan? grace, bool hasChildren, TimeProvider time, CancellationToken hostTimeout = default)
 {

@@ -2,10 +2,12 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Limits the memory of large requests and replies that wait for full send queues, in a process with a small
 /// heap. Thread-safe.</summary>
-/// <remarks>At the start of a burst, a healthy peer cannot be told from a frozen peer. So any peer may use the whole
-/// budget, and beyond it the oldest frames are evicted, because they probably belong to peers that do not read. Each
-/// peer keeps an equal part of the minimum budget, so that a burst to another peer does not fail its few
-/// calls.</remarks>
+/// <remarks>
+/// At the start of a burst, a healthy peer cannot be told from a frozen peer. So any peer may use the whole budget.
+/// Beyond the budget, the oldest frames are evicted, because they probably belong to peers that do not read.
+/// <para>A burst to one peer must not fail the few calls to another. So a peer loses no frames while it is within its
+/// equal part of <see cref="HeapBudget.MinWaitingCallFrames"/>.</para>
+/// </remarks>
 internal sealed class WaitingCallFrames(HeapBudget heap, Platform platform)
 {
     private readonly Lock _lock = new();

@@ -4,9 +4,9 @@ namespace NodeGroups.Runtime;
 /// loops that keep failing to the health check. Thread-safe.</summary>
 /// <remarks>Nobody awaits background code, so an exception would silently end a loop, or end the process if a timer
 /// throws it. The usual cause is a brief lack of memory, during which logging fails too, so this class never throws.
-/// The SignalR and cache packages also compile this file, so it uses no other type of the library.</remarks>
+/// Other packages also compile this file, so it uses no other type of the library.</remarks>
 /// <param name="time">The clock.</param>
-/// <param name="log">Logs what has failed, and its exception. It may throw.</param>
+/// <param name="log">Logs a failure, given a description of the work and the exception. It may throw.</param>
 /// <param name="suppressed">Counts a failure that is not logged. It may throw.</param>
 internal sealed class LoopGuard(TimeProvider time, Action<string, Exception> log, Action? suppressed = null)
 {

@@ -10,7 +10,8 @@ namespace NodeGroups.Runtime;
 /// <para>A poster must hold no <see cref="LoopLock"/>. A violation is recorded, which fails the tests, and the pool
 /// does the reading.</para>
 /// </remarks>
-/// <param name="limit">How many items may wait.</param>
+/// <param name="limit">How many items may wait before the mailbox is full. Items that must not be lost may exceed
+/// it.</param>
 /// <param name="read">Processes a batch, given as an array, a start index and a count.</param>
 /// <param name="failed">Receives the exceptions of <paramref name="read"/> and <paramref name="schedule"/>, and must
 /// not throw. Reading continues after the failed batch.</param>

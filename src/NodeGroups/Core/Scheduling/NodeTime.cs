@@ -5,11 +5,12 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The clock of a node. It wraps the application's <see cref="TimeProvider"/>, so that a faulty clock or timer
 /// cannot break the node.</summary>
-/// <remarks>If the application's clock throws or goes backwards, timestamps stand still until that clock is ahead
-/// again. If it cannot supply the UTC time or a timer, the platform's clock does. Timers do not capture the execution
-/// context, so they are not traced as part of the activity that started the node. Timer intervals are rounded up to
-/// whole milliseconds, because the system truncates them. Callbacks may throw; see
-/// <see cref="GuardedTimer"/>.</remarks>
+/// <remarks>
+/// If the application's clock throws or goes backwards, timestamps stand still until that clock is ahead again. If it
+/// cannot supply the UTC time or a timer, the platform's clock does.
+/// <para>Timers do not capture the execution context, so they are not traced as part of the activity that started the
+/// node. Their callbacks may throw; see <see cref="GuardedTimer"/>.</para>
+/// </remarks>
 internal sealed class NodeTime : TimeProvider, IHasPendingCounts
 {
     private readonly TimeProvider _application;
@@ -148,6 +149,7 @@ internal sealed class NodeTime : TimeProvider, IHasPendingCounts
         }
     }
 
+    /// <summary>Rounds a new timer's interval up to whole milliseconds, because the system truncates it.</summary>
     private static TimeSpan RoundUp(TimeSpan time)
     {
         long rest = time.Ticks % TimeSpan.TicksPerMillisecond;

@@ -4,13 +4,12 @@ namespace NodeGroups.Runtime;
 /// sockets and timers of all nodes run on the pool, so starvation would stop the nodes' probes. Thread-safe.</summary>
 /// <remarks>
 /// By itself, the pool adds only one or two threads a second, and hardly any while the processors are busy. So while
-/// handlers run, a dedicated thread checks whether work waits in the pool, and if so queues an empty item. If that item
-/// is delayed, the pool's minimum is raised by one thread for each running handler. A higher minimum slows down fast
-/// calls, so after 5 seconds without delays it is kept only for handlers that still block.
-/// <para>Work also waits when many processes share a processor, and more threads would make that worse. So the delay
-/// must reach 500 ms, or 40 ms if a handler holds a thread.</para>
-/// <para>The dedicated thread ends when no handler has run for a while. If it cannot be created, creation is retried
-/// each second.</para>
+/// handlers run, a dedicated thread measures how long an empty item waits in the pool. If the wait is too long, it
+/// raises the pool's minimum by one thread for each running handler.
+/// <para>A wait is too long at 40 ms if a handler holds a thread, and otherwise at 500 ms. The second limit is higher
+/// because work also waits when many processes share a processor. More threads would make that worse.</para>
+/// <para>A higher minimum slows down fast calls. So after 5 seconds without long waits, the extra threads are kept only
+/// for handlers that still block.</para>
 /// </remarks>
 internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idleMilliseconds) : IThreadPoolWorkItem
 {
@@ -108,7 +107,8 @@ internal sealed class PoolWatch(Action<Thread> start, TimeProvider time, int idl
         ThreadPool.SetMinThreads(threads, completionThreads);
     }
 
-    /// <summary>Starts the thread, unless the system has just refused it. The caller holds the lock.</summary>
+    /// <summary>Starts the dedicated thread, which ends when no handler has run for a while. If the system refuses the
+    /// thread, a timer retries each second. The caller holds the lock.</summary>
     private void StartThread()
     {
         if (_retry is not null)

@@ -4,7 +4,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>A node's seeded random number generator for code outside the protocol's state machine.
 /// Thread-safe.</summary>
-/// <param name="seed">The seed of the node, which gives this generator a sequence of its own.</param>
+/// <param name="seed">The node's seed. This generator derives a separate sequence from it.</param>
 internal sealed class SharedRandom(ulong seed)
 {
     private readonly Lock _lock = new();

@@ -4,8 +4,8 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Counts, for each topic, the messages that <see cref="EarlyRumors"/> had to evict before the topic had a
 /// subscription, so that the first subscription can report them as dropped. Not thread-safe.</summary>
-/// <remarks>A count expires after the retention time without evictions. The limit on retained rumors also limits the
-/// number of topics.</remarks>
+/// <remarks>A count expires after the retention time without evictions. At most
+/// <see cref="GossipSettings.RetainedRumorsLimit"/> topics are kept.</remarks>
 internal sealed class EvictionCounts(GossipSettings settings, TimeProvider timeProvider)
 {
     private readonly LinkedList<Evicted> _order = [];

@@ -2,11 +2,14 @@ namespace NodeGroups.Runtime;
 
 /// <summary>The fill level, as a fraction of a subscription's buffer limits, at which the subscription holds (pauses)
 /// publishers.</summary>
-/// <remarks>After a burst, thousands of messages are still in flight when a hold starts, and a slow reader can need
-/// minutes to get back to the default of 75%. So during a long hold, if the buffer could take another burst, the
-/// threshold rises to the current fill level, and then falls by half of what is read. For example, if the buffer drains
-/// from 200% to 180%, the threshold falls to 190%. Publishers thus continue at half the reader's rate. Only one thread
-/// at a time may call <see cref="Follow"/>.</remarks>
+/// <remarks>
+/// The default is 75%. But thousands of messages may still be in flight when a hold starts, and they fill the buffer
+/// beyond 100%. Publishers could then wait for minutes, until a slow reader is back at 75%.
+/// <para>So during a long hold, the threshold rises to the current fill level, provided that the buffer could take
+/// another burst. It then falls by half of what is read, so publishers continue at half the reader's rate. For example,
+/// if the buffer drains from 200% to 180%, the threshold falls to 190%.</para>
+/// <para>Only one thread at a time may call <see cref="Follow"/>.</para>
+/// </remarks>
 internal sealed class HoldThreshold
 {
     public const double DefaultLevel = 0.75;

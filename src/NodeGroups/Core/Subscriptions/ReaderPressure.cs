@@ -2,11 +2,11 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 
-/// <summary>Notifies flow control whether the reader of any of this node's subscriptions in a group has fallen behind,
-/// and when such a reader last advanced, so that publishers can be paused. Thread-safe.</summary>
-/// <remarks>It references the group's state, so that it covers subscriptions from before and after the node left the
-/// group. A timer polls the slow subscriptions, so that reading a message needs no clock access or post to the
-/// loop.</remarks>
+/// <summary>Reports to flow control whether any of this node's subscriptions in a group has fallen behind, so that
+/// publishers can be paused. It also reports when such a subscription was last read. Thread-safe.</summary>
+/// <remarks>Subscriptions remain when the node leaves and rejoins a group, so this object belongs to the
+/// <see cref="GroupState"/>, which remains too. A timer polls the slow subscriptions, so that reading a message needs
+/// no clock access or post to the loop.</remarks>
 internal sealed class ReaderPressure(GroupState group, INodeLoop loop, GossipSettings settings, TimeProvider time)
 {
     private static readonly TimeSpan s_interval = TimeSpan.FromMilliseconds(100);

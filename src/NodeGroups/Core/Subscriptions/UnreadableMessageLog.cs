@@ -8,7 +8,7 @@ namespace NodeGroups.Runtime;
 /// and ten a second for the node. Thread-safe.</summary>
 /// <param name="logger">The log of the node.</param>
 /// <param name="time">The clock.</param>
-/// <param name="all">The members, to name the sender.</param>
+/// <param name="all">The group <c>all</c>, in which the sender's name is looked up.</param>
 internal sealed class UnreadableMessageLog(ILogger logger, TimeProvider time, GroupState all)
 {
     private static readonly TimeSpan s_logInterval = TimeSpan.FromSeconds(10);

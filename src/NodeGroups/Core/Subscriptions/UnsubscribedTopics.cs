@@ -6,7 +6,7 @@ namespace NodeGroups.Runtime;
 /// not keep their messages for a future subscription. Subscriber callbacks do not count as subscriptions. Not
 /// thread-safe.</summary>
 /// <remarks>An application may use one topic per request or session, so a topic expires after the retention time
-/// without rumors. The limit on retained rumors also limits the number of topics.</remarks>
+/// without rumors. At most <see cref="GossipSettings.RetainedRumorsLimit"/> topics are kept.</remarks>
 internal sealed class UnsubscribedTopics(GossipSettings settings, TimeProvider timeProvider)
 {
     private readonly LinkedList<Entry> _order = [];

@@ -5,9 +5,10 @@ namespace NodeGroups.Transport;
 
 /// <summary>Removes the requests and replies of abandoned calls from a <see cref="SendQueue"/> before they are
 /// sent.</summary>
-/// <remarks>Such frames are useless, and would delay later calls. A call counts as abandoned when a later frame in the
-/// same queue withdraws it: a cancellation withdraws the request, and a refusal withdraws the reply. So no frame needs
-/// a timer or a record, and a wrapper of the transport needs no extra method.</remarks>
+/// <remarks>Such frames are useless, and would delay later calls. A later frame in the same queue withdraws them. At
+/// the caller, the cancellation withdraws the request. At the called node, the refusal that answers a cancellation
+/// withdraws the reply. So no frame needs a timer or a record, and a wrapper of the transport needs no extra
+/// method.</remarks>
 internal sealed class AbandonedCalls
 {
     /// <summary>Bounds the set, because a call stays in it if its cancellation is dropped. A full queue has fewer

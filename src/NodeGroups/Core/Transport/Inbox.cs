@@ -6,8 +6,8 @@ namespace NodeGroups.Transport;
 
 /// <summary>A transport's queue of received frames and connection signals. Posting never blocks. For back-pressure, a
 /// producer of frames awaits <see cref="WaitForSpaceAsync"/> afterwards.</summary>
-/// <remarks>In inline mode, the reader runs on the posting thread, for low latency. So never post while holding a lock,
-/// or on a thread of the application.</remarks>
+/// <remarks>By default, the reader runs inline on the posting thread, for low latency. So never post while holding a
+/// lock, or on a thread of the application.</remarks>
 internal sealed class Inbox(int frameLimit, long byteLimit, bool inline = true)
 {
     private readonly Channel<InboundBatch> _batches = Channel.CreateUnbounded<InboundBatch>(

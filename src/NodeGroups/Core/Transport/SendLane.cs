@@ -4,7 +4,7 @@ namespace NodeGroups.Transport;
 
 /// <summary>A size-limited FIFO queue of outgoing frames, which is one lane of a peer's <see cref="SendQueue"/>. Frames
 /// are copied into pooled arrays (chunks). Chunks grow during a burst, and an idle lane holds none.</summary>
-/// <param name="limit">The number of bytes that may wait.</param>
+/// <param name="limit">The number of bytes that may wait. An empty lane also takes a larger frame.</param>
 internal sealed class SendLane(int limit)
 {
     public const int LargestChunkBytes = 65_536;

@@ -2,9 +2,10 @@ namespace NodeGroups.Transport;
 
 /// <summary>The numbers by which a handshake identifies and orders dials (connection attempts). If two nodes have two
 /// connections, these numbers let both ends keep the same connection.</summary>
-/// <param name="Dial">The dialler's counter of its dials; 0 if unknown. It starts at random, so that two processes use
-/// different numbers.</param>
-/// <param name="Seen">The number of the listener's last dial that the dialler had accepted.</param>
+/// <param name="Dial">The number of this dial; 0 if unknown. Each node counts its dials from a random start, so that
+/// two processes use different numbers.</param>
+/// <param name="Seen">The number of the last dial in the opposite direction that the dialling node had accepted; 0 for
+/// none.</param>
 internal readonly record struct DialNumbers(ulong Dial, ulong Seen)
 {
     /// <summary>Returns whether this new connection replaces an open connection to the same node.</summary>

@@ -14,8 +14,8 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
     /// <param name="upgraded">The stream, with the proof of the other end.</param>
     /// <param name="remote">The IP address of the other end.</param>
     /// <param name="numbers">The numbers that identify this connection.</param>
-    /// <param name="isIdentityQuery">Whether the dial only identifies the listening node. An older node treats it as an
-    /// ordinary connection, which the result shows.</param>
+    /// <param name="isIdentityQuery">Whether the dial only identifies the listening node. A node of 0.1.0 treats it as
+    /// an ordinary connection, which the result shows.</param>
     /// <param name="cancellationToken">Cancels the handshake.</param>
     /// <exception cref="HandshakeException">The other side refused, or its answer is not valid.</exception>
     public async Task<HandshakeResult> DialAsync(
@@ -140,7 +140,7 @@ internal sealed class Handshake(TransportContext context, NodeAddress advertised
             throw new HandshakeException(
                 TransportFailureReason.NotEncrypted,
                 $"the peer uses TLS, but this node has no cluster key. Set {SecurityChoice.KeyVariable}.",
-                // Released nodes replace NODEGROUPS_KEY in this answer with their own setting, so keep that name.
+                // Keep the name NODEGROUPS_KEY: nodes of 0.1.2109 to 0.1.2562 replace it with their own setting.
                 $"the remote node has no cluster key. Set {SecurityChoice.KeyVariable} there.");
         }
 

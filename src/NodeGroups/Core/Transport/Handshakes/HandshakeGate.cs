@@ -6,11 +6,11 @@ namespace NodeGroups.Transport;
 /// <summary>Limits the concurrent handshakes of incoming connections, in total and per remote host, and each host's
 /// rate. The local machine has no per-host limit. Thread-safe.</summary>
 /// <remarks>
-/// Connections from a few hosts that send nothing must not lock out other nodes. So when all slots are taken, a new
-/// connection displaces the oldest handshake of the host with the most slots, if that host has at least two more than
-/// the new connection's host.
-/// <para>A host without a slot may also displace that handshake once it is a second old. Younger handshakes are spared,
-/// because many nodes may start at the same time.</para>
+/// A few hosts could take all slots with connections that send nothing, and lock out other nodes. So when all slots are
+/// taken, a new connection may displace the oldest handshake of the host with the most slots. That host must have at
+/// least two slots more than the new connection's host.
+/// <para>A host without a slot needs no such difference if that handshake is over a second old. Younger handshakes are
+/// spared, because many nodes may start at the same time.</para>
 /// </remarks>
 internal sealed class HandshakeGate(TransportLimits limits, TimeProvider time)
 {

@@ -7,6 +7,7 @@ namespace NodeGroups.Transport;
 /// <summary>A message of the handshake, which two nodes exchange before any frame. All numbers are
 /// little-endian.</summary>
 /// <remarks>
+/// <c>u8 + x</c> means a length of that type, followed by the bytes of x.
 /// <code>
 ///  0  4    magic "NGRP"
 ///  4  u8   kind: 1 hello (dialler), 2 accept, 3 reject (listener; in TLS, either)
@@ -15,11 +16,11 @@ namespace NodeGroups.Transport;
 ///  7  u8   reserved, 0
 ///  8  u16  length of the body
 /// 10       body
-/// hello, accept:  u8 + cluster id, 16 node id, u8 + host, u16 port of the advertised address,
+/// hello, accept:  u8 + cluster id, 16-byte node id, u8 + host, u16 port of the advertised address,
 ///                 u8 + authentication method, u16 + authentication bytes (both empty in version 1),
 ///                 u16 count of extensions, each: u16 id, u16 + bytes (unknown ones are skipped);
 ///                 extension 1, of a hello: u64 number of this dial, u64 last dial of the listener accepted before;
-///                 extension 2, empty: the hello only asks who listens; in an accept: it is answered, nothing follows
+///                 extension 2, empty: the hello only asks who listens; the accept echoes it, and no frames follow
 /// reject:         u16 code, u16 + reason in UTF-8
 /// </code>
 /// </remarks>

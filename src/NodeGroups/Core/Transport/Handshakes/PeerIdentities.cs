@@ -4,8 +4,8 @@ namespace NodeGroups.Transport;
 
 /// <summary>Remembers the certificate identity with which each node id has connected, so that another node cannot
 /// impersonate that id. Thread-safe.</summary>
-/// <remarks>Ids are random and never reused, so the oldest entries can be forgotten. The key ID of each node's last
-/// connection is kept too.</remarks>
+/// <remarks>Node ids are random and never reused, so the oldest entries can be forgotten. Each entry also records which
+/// cluster key the node's last connection used.</remarks>
 internal sealed class PeerIdentities
 {
     private const int Limit = 65_536;

@@ -3,11 +3,11 @@ namespace NodeGroups.Transport;
 /// <summary>Limits the number of concurrent dials (outgoing connection attempts) of a node. Thread-safe.</summary>
 /// <remarks>
 /// When a cluster forms, all nodes dial each other at once. On a busy machine, these dials would all time out and
-/// restart. A queued dial costs nothing and cannot time out, and often becomes unnecessary because the other side dials
-/// first.
-/// <para>With a limit of 4, dials for the application have 4 slots, and all other dials share another 4, so neither
-/// kind delays the other. Retries get at most 2 of the shared slots, so that dead addresses do not delay dials to
-/// running nodes.</para>
+/// restart. So dials beyond the limit wait in a queue, where they cost nothing and cannot time out. They often become
+/// unnecessary, because the other side dials first.
+/// <para>The limit applies twice: to dials for the application's frames, and to all other dials, so neither delays the
+/// other. Retries after a failure count among the other dials. They get at most half of those slots, so that dead
+/// addresses do not delay dials to running nodes.</para>
 /// </remarks>
 internal sealed class DialSlots(int limit)
 {

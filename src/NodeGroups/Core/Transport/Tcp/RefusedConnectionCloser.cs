@@ -5,8 +5,8 @@ namespace NodeGroups.Transport;
 /// <summary>Closes refused connections after a short delay, so that the other side can read the reason.
 /// Thread-safe.</summary>
 /// <remarks>Closing a socket with unread bytes sends a TCP reset, and Windows then discards the reason that it has
-/// received. The delay needs no read or timer per socket, because any host may connect thousands of times a second. If
-/// too many sockets wait, the oldest closes early.</remarks>
+/// received. Any host may connect thousands of times a second, so the delay must be cheap: the sockets share one timer,
+/// and are not read. If too many sockets wait, the oldest closes early.</remarks>
 internal sealed class RefusedConnectionCloser
 {
     private const int WaitingLimit = 32;

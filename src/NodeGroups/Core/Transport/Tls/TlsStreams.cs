@@ -75,7 +75,7 @@ internal sealed class TlsStreams(CredentialStore store, bool allowsPlain) : IStr
             TransportFailureReason.NotEncrypted,
             "the peer has no cluster key, but this cluster requires one. Set NODEGROUPS_KEY there. "
             + SecurityChoice.AdviceForPlainPeer,
-            // Released nodes replace NODEGROUPS_KEY in this answer with their own setting, so keep that name.
+            // Keep the name NODEGROUPS_KEY: nodes of 0.1.2109 to 0.1.2562 replace it with their own setting.
             "the cluster requires a cluster key. Set NODEGROUPS_KEY.")
         : PeerProof.Refuse(
             TransportFailureReason.NotEncrypted,
