@@ -8,7 +8,8 @@ namespace NodeGroups;
 /// <param name="section">The section with the options.</param>
 /// <param name="problems">The problems that the options had right after the section was read. Any later problem was
 /// caused by code, not by configuration.</param>
-/// <param name="before">The values of a section that was read earlier; null for none.</param>
+/// <param name="before">The object for a section that was read earlier, which describes the remaining problems; null
+/// for none.</param>
 internal sealed class ConfiguredValues(
     IConfiguration section, IReadOnlyCollection<string> problems, ConfiguredValues? before)
 {

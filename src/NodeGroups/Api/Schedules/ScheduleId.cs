@@ -54,8 +54,8 @@ public readonly record struct ScheduleId(NodeId Creator, long Number) : IParsabl
     /// <returns>The creator's 32 digits, a hyphen and the number.</returns>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Creator}-{Number}");
 
-    /// <summary>Derives a schedule's id from its key, identically on every node. Older releases treat it as an id whose
-    /// creator has left.</summary>
+    /// <summary>Derives a schedule's id from its key, identically on every node. Nodes of 0.1.2109 or older treat it as
+    /// an id whose creator has left.</summary>
     internal static ScheduleId OfKey(string key)
     {
         ReadOnlySpan<byte> hash = SHA256.HashData(Encoding.ASCII.GetBytes(key));

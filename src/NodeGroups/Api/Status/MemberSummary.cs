@@ -28,7 +28,8 @@ public sealed record MemberSummary
     /// <summary>Gets the member's groups, without the built-in groups.</summary>
     public IReadOnlyList<GroupName> Groups { get; init; } = [];
 
-    /// <summary>Gets the member's tags; see <see cref="Member.Tags"/>. Empty in reports of older nodes.</summary>
+    /// <summary>Gets the member's tags; see <see cref="Member.Tags"/>. Empty in reports from 0.1.1067 or
+    /// older.</summary>
     public IReadOnlyDictionary<string, string> Tags
     {
         // Generated JSON metadata sets a property to null if the JSON lacks it.

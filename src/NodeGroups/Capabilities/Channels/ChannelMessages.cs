@@ -57,8 +57,8 @@ internal sealed record ChannelRequest(
 /// <param name="Expected">The number of the next expected batch.</param>
 /// <param name="Progress">The number of messages and fragments read, which shows that a slow receiver is not
 /// stuck.</param>
-/// <param name="NewMembers">For a greeting (a request for the state), the channel's newest members; otherwise
-/// null.</param>
+/// <param name="NewMembers">In the reply to a greeting, the channel's newest members, which the requester may not see
+/// yet; otherwise null.</param>
 internal sealed record ChannelReply(
     ChannelReplyStatus Status, ulong Token = 0, ulong Expected = 0, ulong Progress = 0, NodeId[]? NewMembers = null)
 {

@@ -9,8 +9,8 @@ namespace NodeGroups.Channels;
 internal sealed record LinkSnapshot(
     IReadOnlyDictionary<NodeId, ChannelLink> Links, Member[] Members, Member[] Recipients);
 
-/// <summary>Decides to which other nodes a channel keeps a <see cref="ChannelLink"/>, and which of them are members of
-/// the channel, that is, are present and have opened it. Thread-safe.</summary>
+/// <summary>Decides to which other nodes a channel keeps a <see cref="ChannelLink"/>, and which of them are its
+/// members. A member is a node that is present and has opened the channel. Thread-safe.</summary>
 /// <remarks>A link starts when the other node comes into view or contacts this channel. It ends when that node lacks
 /// the channel, has left, has been replaced at its address, or has been out of view for a minute.</remarks>
 /// <param name="context">The node.</param>

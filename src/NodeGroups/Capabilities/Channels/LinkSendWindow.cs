@@ -92,7 +92,8 @@ internal sealed class LinkSendWindow(TimeProvider time)
 }
 
 /// <summary>Identifies a channel batch that may be sent before the earlier batches are acknowledged.</summary>
-/// <param name="ReceiverToken">The epoch number of the receiver to which the earlier batches were sent.</param>
-/// <param name="Sequence">Its number.</param>
+/// <param name="ReceiverToken">The epoch number of the other node's end of the channel, to which the earlier batches
+/// were sent.</param>
+/// <param name="Sequence">The sequence number of the batch.</param>
 /// <param name="MustBeFull">Whether the batch may be sent only when it is full.</param>
 internal readonly record struct PipelinedBatch(ulong ReceiverToken, ulong Sequence, bool MustBeFull);

@@ -7,7 +7,7 @@ namespace NodeGroups.Owners;
 /// keys.</remarks>
 /// <param name="self">This node.</param>
 /// <param name="group">The group.</param>
-/// <param name="peers">The other members.</param>
+/// <param name="peers">Calls the other members.</param>
 /// <param name="minimum">The number of members that the jobs need, including this node.</param>
 internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, int minimum)
 {

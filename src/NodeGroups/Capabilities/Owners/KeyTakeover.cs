@@ -9,7 +9,7 @@ namespace NodeGroups.Owners;
 /// waiting keys. Nothing is sent while no key waits.</remarks>
 /// <param name="self">This node.</param>
 /// <param name="group">The group.</param>
-/// <param name="peers">The other members; null on a fake node.</param>
+/// <param name="peers">Queries the other members; null if the node is a test's fake.</param>
 /// <param name="time">The clock.</param>
 /// <param name="diagnostics">The log.</param>
 /// <param name="limit">The longest wait for a member that still runs the job.</param>

@@ -79,7 +79,7 @@ internal sealed class OwnerPeers(
         }
     }
 
-    /// <summary>Returns whether a member is of an earlier version, or has joined the group for another
+    /// <summary>Returns whether a member runs 0.1.1067 or older, or has joined the group for another
     /// purpose.</summary>
     private static bool LacksWork(CallResult result) => result is CallResult.UnknownMethod or CallResult.UnknownService;
 

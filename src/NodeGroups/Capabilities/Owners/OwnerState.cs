@@ -2,9 +2,10 @@ namespace NodeGroups.Owners;
 
 /// <summary>A member's report on the health of the jobs that it owns. A node that waits outside the jobs' group (see
 /// <see cref="Standby"/>) uses the report to decide when to join.</summary>
-/// <param name="Probation">How long a new node has to wait. Zero if a join would interrupt no job.</param>
-/// <param name="Failing">The <see cref="OwnedKey.FailingTime"/> if all jobs of the owner keep failing and no member can
-/// take them over; otherwise null. Release 0.1.1752 never reports it.</param>
+/// <param name="Probation">How long a new node must wait before it joins the group. Zero if its join would interrupt no
+/// job.</param>
+/// <param name="Failing">How long the member's jobs have been failing (<see cref="OwnedKey.FailingTime"/>). Null unless
+/// all of them keep failing and the member cannot leave them to others. Release 0.1.1752 never reports it.</param>
 internal readonly record struct OwnerState(TimeSpan Probation, TimeSpan? Failing = null)
 {
     /// <summary>Gets whether the owner has healthy jobs that a join would interrupt.</summary>

@@ -4,9 +4,9 @@ namespace NodeGroups.Owners;
 
 /// <summary>How long a new node must have been running before it may take over a single-instance job from this node.
 /// This keeps an instance in a crash loop from taking the job at each restart.</summary>
-/// <remarks>A restarted process cannot know how long its predecessors lived, so the member that regains the job sets
-/// the probation. If the probation was 30 s and the job was away for 10 s, the next is 2 * (30 + 10) = 80 s. The lock
-/// of <see cref="OwnedWork"/> guards this object.</remarks>
+/// <remarks>A restarted process cannot know how long its predecessors lived. So the member that loses the job and
+/// regains it sets the next probation: twice the sum of the last probation and the time without the job, at most an
+/// hour. For example, 30 s and 10 s give 80 s. The lock of <see cref="OwnedWork"/> guards this object.</remarks>
 internal sealed class Probation(TimeProvider time)
 {
     private readonly long _created = time.GetTimestamp();

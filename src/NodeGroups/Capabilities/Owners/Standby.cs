@@ -5,12 +5,12 @@ namespace NodeGroups.Owners;
 
 /// <summary>Keeps a new node, or a node whose jobs keep failing, out of the jobs' group for a while, so that it takes
 /// no key from a healthy member.</summary>
-/// <remarks>Owners are chosen by hash alone, also in release 0.1.1443, so a node can avoid owning keys only by staying
-/// out of the group. Each wait ends as soon as the group has too few members.</remarks>
+/// <remarks>All versions choose a key's owner among the group's members by hash alone. So a node can avoid owning keys
+/// only by staying out of the group. Each wait ends as soon as the group has too few members to run the jobs.</remarks>
 /// <param name="context">The node.</param>
-/// <param name="group">The group.</param>
-/// <param name="peers">Its members.</param>
-/// <param name="keys">The hashes of all keys.</param>
+/// <param name="group">The group whose members run the jobs.</param>
+/// <param name="peers">Queries the members about their jobs.</param>
+/// <param name="keys">The hashes of the keys of all jobs.</param>
 /// <param name="minimum">The number of members that the jobs need.</param>
 internal sealed class Standby(NodeContext context, IGroup group, OwnerPeers peers, ulong[] keys, int minimum)
 {

@@ -95,7 +95,7 @@ internal static class ForwardMethods
 /// <param name="Target">The member's id.</param>
 /// <param name="Group">The group through which it is called; null for none.</param>
 /// <param name="Method">The method's name.</param>
-/// <param name="Argument">The argument as the handler reads it.</param>
+/// <param name="Argument">The serialized argument.</param>
 /// <param name="Timeout">How long to wait for the reply.</param>
 internal sealed record ForwardedCall(
     NodeId Target, GroupName? Group, string Method, byte[] Argument, TimeSpan Timeout);
@@ -103,7 +103,7 @@ internal sealed record ForwardedCall(
 /// <summary>The outcome of a call that a node forwarded for a tool.</summary>
 /// <param name="Result">How the call ended.</param>
 /// <param name="Error">Why it failed; empty if it did not.</param>
-/// <param name="Value">The value as the handler wrote it.</param>
+/// <param name="Value">The serialized result; empty if the call failed.</param>
 /// <param name="RoundTrip">The duration of the call, measured by the forwarding node.</param>
 internal sealed record ForwardedReply(CallResult Result, string Error, byte[] Value, TimeSpan RoundTrip);
 

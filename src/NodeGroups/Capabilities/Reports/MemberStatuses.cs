@@ -91,8 +91,8 @@ internal sealed class MemberStatuses(NodeContext context)
 /// <summary>A member's status for the cluster report, with its previous status for computing rates.</summary>
 /// <param name="Status">The status.</param>
 /// <param name="At">The timestamp of its arrival.</param>
-/// <param name="RoundTrip">How long the member took to send it.</param>
-/// <param name="Before">The previous status; null if this is the first.</param>
+/// <param name="RoundTrip">The duration of the call that fetched the status.</param>
+/// <param name="Before">The status from the previous round of queries; null if that round got none.</param>
 internal sealed record MemberSample(NodeStatus Status, long At, TimeSpan RoundTrip, NodeStatus? Before)
 {
     /// <summary>Returns a counter's growth per second since the previous status; null if there is none.</summary>

@@ -26,7 +26,7 @@ internal static class VersionSummary
 
     private static string Describe(IEnumerable<string> versions, bool isComplete, string plural, string singular)
     {
-        // Old nodes report none, and come last.
+        // Nodes of 0.1.0 report no version, and come last.
         KeyValuePair<string, int>[] counts =
         [
             .. versions.CountBy(static version => version)

@@ -7,10 +7,11 @@ namespace NodeGroups.Values;
 
 /// <summary>A failure found while validating shared settings: options that cannot be built, or an invalid feature
 /// flag.</summary>
-/// <param name="Type">The type of the options.</param>
+/// <param name="Type">The type of the options. For a flag, the service type that provides flag definitions.</param>
 /// <param name="Name">The name of the options or flag; null if the options' services cannot be created.</param>
 /// <param name="Reason">The text for the log.</param>
-/// <param name="IsLocal">Whether only a running instance has this failure, and a starting instance would not.</param>
+/// <param name="IsLocal">Whether a starting instance would not have this failure. It arises from an <c>IOptions</c>
+/// value that this instance cached earlier.</param>
 internal sealed record OptionsFailure(Type Type, string? Name, string Reason, bool IsLocal = false)
 {
     /// <summary>Gets the exception from the application's code. Equality ignores it, because each validation throws a

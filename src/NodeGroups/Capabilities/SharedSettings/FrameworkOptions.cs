@@ -7,14 +7,15 @@ namespace NodeGroups.Values;
 /// <summary>Shared configuration replaces the registered <see cref="IOptions{T}"/> implementation. This class gives the
 /// original implementation to the code in .NET that depends on it.</summary>
 /// <remarks>
-/// From .NET 11, <c>ValidateOnStart</c> stores options that have an asynchronous validator in .NET's own
-/// implementation, and fails with any other. .NET resolves that service while it configures its own options types, so
-/// this class acts as the service provider then. Registering the original per options type would not work, because the
-/// application can add types after <c>AddSharedConfiguration</c>.
+/// <para>From .NET 11, <c>ValidateOnStart</c> stores options that have an asynchronous validator in .NET's own
+/// implementation, and fails with any other. .NET resolves that implementation while it configures its own options
+/// types. So this class acts as the service provider for those types, and returns the original.</para>
+/// <para>Registering the original per options type would not work, because the application can add types after
+/// <c>AddSharedConfiguration</c>.</para>
 /// </remarks>
 /// <param name="registrations">The service registrations.</param>
 /// <param name="services">The application's service provider.</param>
-/// <param name="original">The open type that was replaced; null if none was.</param>
+/// <param name="original">The open generic type of .NET's implementation; null if it was not replaced.</param>
 internal sealed class FrameworkOptions(IServiceCollection registrations, IServiceProvider services, Type? original) : IServiceProvider
 {
     private const DynamicallyAccessedMemberTypes Constructor = DynamicallyAccessedMemberTypes.PublicParameterlessConstructor;

@@ -2,10 +2,11 @@ namespace NodeGroups.Values;
 
 /// <summary>Chooses which shared settings apply, so that all instances of an application reach the same result,
 /// regardless of when they started and in which order the writes arrived. Create one object per choice.</summary>
-/// <param name="applied">The settings that apply so far.</param>
-/// <param name="maps">Has the earlier values that replace rejected writes.</param>
+/// <param name="applied">The settings that are in effect before this choice.</param>
+/// <param name="maps">Supplies the fallbacks: earlier values that instances use in place of rejected writes.</param>
 /// <param name="validation">Validates settings.</param>
-/// <param name="vetoes">The settings that are rejected without validation.</param>
+/// <param name="vetoes">The writes that are rejected without validation, for example because they made a change
+/// listener throw.</param>
 internal sealed class SettingChoice(
     SettingSet applied,
     SettingMaps maps,

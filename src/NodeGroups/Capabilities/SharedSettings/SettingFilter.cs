@@ -2,13 +2,14 @@ namespace NodeGroups.Values;
 
 /// <summary>Why the application rejects a change of a shared setting.</summary>
 /// <param name="Reason">The text for the log.</param>
-/// <param name="IsVeto">Whether only a running instance can find the reason, as when a listener throws.</param>
+/// <param name="IsVeto">Whether only a running instance can detect the problem, as when a change listener throws. A
+/// starting instance adopts such a rejection from the others.</param>
 /// <param name="Exception">What the application's code has thrown, for the log.</param>
 internal sealed record SettingRejection(string Reason, bool IsVeto, Exception? Exception = null);
 
 /// <summary>Finds by bisection which changes of shared settings the application accepts, and which it
 /// rejects.</summary>
-/// <param name="start">The settings that apply.</param>
+/// <param name="start">The settings that are already accepted, to which the changes are added.</param>
 /// <param name="validate">Receives the accepted settings and the candidate settings. Returns null to accept the
 /// candidates.</param>
 internal sealed class SettingFilter(SettingSet start, Func<SettingSet, SettingSet, SettingRejection?> validate)

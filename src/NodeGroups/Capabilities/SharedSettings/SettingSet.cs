@@ -1,7 +1,7 @@
 namespace NodeGroups.Values;
 
 /// <summary>Shared settings that apply together, at most one for each key. Immutable.</summary>
-/// <param name="byKey">The values and removals, by their keys in the map.</param>
+/// <param name="byKey">The write of each setting, which is a value or a removal, by the setting's key.</param>
 internal sealed class SettingSet(Dictionary<string, SharedSetting> byKey)
 {
     public SettingLayer Layer => field ??= new SettingLayer(byKey.Values);

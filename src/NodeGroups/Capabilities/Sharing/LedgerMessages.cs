@@ -31,9 +31,10 @@ internal sealed record LedgerRequest(GroupName Group, IReadOnlyList<LedgerVersio
 
 /// <summary>The reply to a <see cref="LedgerRequest"/>, with the services and schedules in which two members
 /// differ.</summary>
-/// <param name="Entries">Entries that the requester lacks, as many as fit into a message.</param>
-/// <param name="HasMore">Whether the requester lacks more.</param>
-/// <param name="Wanted">Keys of entries that the replying member lacks.</param>
+/// <param name="Entries">The entries that are missing or outdated on the requester, as many as fit into a
+/// message.</param>
+/// <param name="HasMore">Whether more such entries remain.</param>
+/// <param name="Wanted">The keys of the entries that are missing or outdated on the replying member.</param>
 /// <param name="Options">The group's options; null if they hold a function, which cannot be sent.</param>
 internal sealed record LedgerDifference(
     IReadOnlyList<LedgerEntry> Entries, bool HasMore, IReadOnlyList<string> Wanted, GroupOptionsData? Options)

@@ -134,7 +134,8 @@ internal sealed class SharedGroup
         }
     }
 
-    /// <summary>Keeps an equal schedule that the group already has, and restores its key, which an older node may have dropped.</summary>
+    /// <summary>Keeps an equal schedule that the group already has, and restores its key, which a node of 0.1.2338 or
+    /// older may have dropped.</summary>
     /// <returns>False if the group has no such schedule.</returns>
     public bool TryKeepSchedule(ScheduleData schedule)
     {

@@ -4,11 +4,12 @@ namespace NodeGroups.Values;
 
 /// <summary>Holds this node's tags and publishes them to the other members. Thread-safe.</summary>
 /// <remarks>
-/// A node's tags are one entry among the shared values of the group <c>all</c>. So a joining node receives the members'
-/// tags when it fetches those values, and anti-entropy repairs what gossip misses. The joining node sends its own tags
-/// to its seed node, which forwards the tags of many nodes in one message. A node gossips later changes itself, at most
-/// once a second, because each change creates a new view on every member. <see cref="MemberTagTable"/> applies received
-/// tags to the views.
+/// <para>A node's tags are one entry among the shared values of the group <c>all</c>. So a joining node receives the
+/// members' tags when it fetches those values, and anti-entropy repairs what gossip misses.
+/// <see cref="MemberTagTable"/> applies received tags to the views.</para>
+/// <para>A joining node sends its own tags to its seed node, which forwards the tags of many nodes in one message. The
+/// node gossips later changes itself. It does so at most once a second, because each change creates a new view on every
+/// member.</para>
 /// </remarks>
 internal sealed class NodeTags(NodeContext context, GroupValues all, bool hasStore)
 {

@@ -8,7 +8,8 @@ namespace NodeGroups;
 /// node, unless it is already running.
 /// </summary>
 /// <param name="services">The service provider.</param>
-/// <param name="user">The method that has registered the service, for the error if there is no node.</param>
+/// <param name="user">The name of the method that registered the service. The error for a missing node quotes
+/// it.</param>
 internal abstract class NodeLifecycleService(IServiceProvider services, string user) : IHostedLifecycleService
 {
     private bool _hasStarted;

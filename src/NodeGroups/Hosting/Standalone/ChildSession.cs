@@ -11,8 +11,8 @@ namespace NodeGroups.Processes;
 /// <param name="input">The messages from the parent. The stream ends when the parent exits.</param>
 /// <param name="output">Messages to the parent.</param>
 /// <param name="host">The program's options.</param>
-/// <param name="inherit">Sets options that a child in the parent's process shares; null in a process of its
-/// own.</param>
+/// <param name="inherit">For a child that runs inside the parent's process, passes further options of the parent to the
+/// child; otherwise null.</param>
 internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions host, Action<NodeOptions>? inherit)
     : IDisposable
 {

@@ -10,7 +10,8 @@ namespace NodeGroups.Processes;
 /// quoted numbers and setting names in any case. Unknown and duplicate settings are errors.
 /// </summary>
 /// <param name="text">The JSON.</param>
-/// <param name="folder">The folder of its file; null if it is an argument.</param>
+/// <param name="folder">The folder of the JSON file, for resolving relative paths; null if the JSON was given on the
+/// command line.</param>
 internal sealed class HostConfig(byte[] text, string? folder)
 {
     private const char ByteOrderMark = '\ufeff';

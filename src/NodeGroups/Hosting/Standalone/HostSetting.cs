@@ -23,7 +23,8 @@ internal enum HostSettingKind
 
 /// <summary>Declares a setting of the stand-alone host.</summary>
 /// <param name="Name">Its name in the configuration.</param>
-/// <param name="Syntax">Its argument with a placeholder for the value; null if it has no argument.</param>
+/// <param name="Syntax">Its command-line argument, with a placeholder for the value; null if it has no
+/// argument.</param>
 /// <param name="Option">The node option whose environment variables also set it; null for none.</param>
 /// <param name="Kind">The kind of its value.</param>
 internal sealed record HostSetting(

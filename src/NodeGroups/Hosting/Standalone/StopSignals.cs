@@ -6,8 +6,8 @@ namespace NodeGroups.Processes;
 /// <summary>Shuts down a stand-alone host or child node on SIGTERM, on Ctrl-C, or when its terminal closes. On Windows,
 /// a child ignores Ctrl-C, because its parent stops it.</summary>
 /// <param name="stop">Cancelled at the first signal.</param>
-/// <param name="endsAfterHandler">Whether the system ends this process when the handler of a signal that cannot be
-/// refused returns, as Windows does.</param>
+/// <param name="endsAfterHandler">Whether the system ends this process as soon as the handler of SIGTERM or SIGHUP
+/// returns, as Windows does.</param>
 internal sealed class StopSignals(CancellationTokenSource stop, bool endsAfterHandler) : IDisposable
 {
     /// <summary>Windows gives a process five seconds.</summary>

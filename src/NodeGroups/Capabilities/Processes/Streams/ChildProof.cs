@@ -4,9 +4,9 @@ using System.Security.Cryptography;
 namespace NodeGroups.Processes;
 
 /// <summary>A challenge and response that prove that a child node listens at the address it reports.</summary>
-/// <remarks>The parent sends both random values through the child's standard input, and then sends the challenge to
-/// that address. Each pair serves one child. A keyed hash would prove no more, because a node in between could forward
-/// it too, and it would load a cryptography library into each child.</remarks>
+/// <remarks>The parent sends both random values through the child's standard input. It then sends the challenge to the
+/// reported address, and expects the response. Each pair serves one child. A keyed hash would prove no more, because a
+/// node in between could forward it too. It would also load a cryptography library into each child.</remarks>
 internal sealed record ChildProof(string Challenge, string Response)
 {
     /// <summary>The hexadecimal digits of each text: 32 random bytes.</summary>

@@ -8,7 +8,7 @@ internal sealed record ChildStart
     /// <summary>The format version without keys. A child refuses to start with an unknown version.</summary>
     public const int PlainVersion = 1;
 
-    /// <summary>The format version with keys. Older children would otherwise ignore the keys, and start
+    /// <summary>The format version with keys. Children of 0.1.0 would otherwise ignore the keys, and start
     /// unencrypted.</summary>
     public const int SecuredVersion = 2;
 

@@ -9,7 +9,8 @@ namespace NodeGroups;
 /// <param name="context">The node.</param>
 /// <param name="offers">The services offered at startup.</param>
 /// <param name="getActive">Gets the services that groups have activated on the node.</param>
-/// <param name="retry">Sets up a service again in every group that has activated it.</param>
+/// <param name="retry">Called with the name of a newly offered service, to set it up in the groups that have already
+/// activated it.</param>
 internal sealed class ServiceCatalogue(
     NodeContext context,
     IEnumerable<KeyValuePair<string, ServiceFactory>> offers,

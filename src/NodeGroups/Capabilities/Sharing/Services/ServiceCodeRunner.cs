@@ -7,10 +7,11 @@ namespace NodeGroups;
 /// <remarks>Application code may block, hang, throw or change services itself. So it runs on its own thread until its
 /// first await, outside the caller's execution context. After the timeout it is abandoned: its cancellation token is
 /// cancelled, and the service's activation or removal continues without it.</remarks>
-/// <param name="code">The code.</param>
+/// <param name="code">The setup callback or the cleanup actions.</param>
 /// <param name="services">The services that wait for the code, the outermost first; see
 /// <see cref="ServiceWaitGraph.NameOf"/>.</param>
-/// <param name="callbackFailed">Receives what callbacks of the token throw.</param>
+/// <param name="callbackFailed">Receives the exceptions of callbacks that the code registered on its cancellation
+/// token.</param>
 internal sealed class ServiceCodeRunner(
     Func<CancellationToken, ValueTask> code, IReadOnlyList<string> services, Action<Exception> callbackFailed)
 {

@@ -17,7 +17,8 @@ internal interface ISettingValidator
     Task<string?> ExplainAsync(string key, CancellationToken cancellationToken);
 }
 
-/// <summary>The configuration sections that an application shares, and the shared settings that it rejects.</summary>
+/// <summary>A node's reply to a query on behalf of a tool: the configuration sections that its application shares, and
+/// the shared settings that it rejects.</summary>
 internal sealed record SettingSummary(string[] Sections, RefusedSetting[] Refused)
 {
     /// <summary>Returns whether a key is at, above or below a shared section.</summary>
@@ -25,16 +26,17 @@ internal sealed record SettingSummary(string[] Sections, RefusedSetting[] Refuse
         .Any(section => SettingPath.IsWithin(key, section) || SettingPath.IsWithin(section, key));
 }
 
-/// <summary>A write of a shared setting that an application rejects, identified by its key and time.</summary>
+/// <summary>Tells a tool why an application rejects a write of a shared setting. The key and time identify the
+/// write.</summary>
 internal sealed record RefusedSetting(string Key, DateTimeOffset Time, string Reason);
 
 /// <summary>The effect that a write of a shared setting has on an application's configuration, as shown by
 /// tools.</summary>
 /// <param name="Problem">Why the write, or a part of it, does not apply; null if it does.</param>
-/// <param name="Paths">The paths that it names or changes.</param>
+/// <param name="Paths">The configuration paths that the write sets or changes.</param>
 /// <param name="Warnings">Sentences about what is likely to be a mistake.</param>
-/// <param name="OmittedPaths">The number of paths beyond <paramref name="Paths"/>.</param>
-/// <param name="Member">The name of the member that evaluated the write; null if none responded.</param>
+/// <param name="OmittedPaths">The number of further paths, which were omitted to keep the reply small.</param>
+/// <param name="Member">The name of the member that was asked to evaluate the write; null if none responded.</param>
 internal sealed record SettingEffect(
     string? Problem, PathEffect[] Paths, string[] Warnings, int OmittedPaths = 0, string? Member = null);
 

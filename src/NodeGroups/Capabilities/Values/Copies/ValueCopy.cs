@@ -12,11 +12,10 @@ internal readonly record struct MergeCounts(int Taken, int Refused)
 
 /// <summary>This node's replica of one group's shared values. It notifies watchers and the data folder of each change.
 /// Thread-safe.</summary>
-/// <remarks>
-/// A data folder or an old gossip message can contain values that were removed long ago, and whose tombstones are
-/// pruned. So entries from the data folder stay hidden until <see cref="AdmitStored"/> can check whether the other
-/// members have removed them.
-/// </remarks>
+/// <remarks>A data folder or an old gossip message can contain a value that was removed so long ago that its tombstone
+/// is pruned. Merging the value would undo the removal. So entries from the data folder stay hidden until
+/// <see cref="AdmitStored"/> can check whether the other members have removed them. <see cref="MergeGossip"/> filters
+/// old gossip.</remarks>
 internal sealed class ValueCopy(GroupName group, IValueStore? store, ValueDiagnostics diagnostics)
 {
     private static readonly Task<bool> s_notStored = Task.FromResult(false);

@@ -31,8 +31,10 @@ internal interface IValueStore : IAsyncDisposable
 /// <summary>The shared values of one group, as read from the data folder.</summary>
 /// <param name="Entries">Values and tombstones, one for each key, in key order.</param>
 /// <param name="Newest">The greatest timestamp among them.</param>
-/// <param name="PrunedStamp">See <see cref="ValueTable.PrunedStamp"/>.</param>
-/// <param name="Lineage">Their <see cref="ValueLineage"/>; null if only version 0.1.1443 has stored them.</param>
+/// <param name="PrunedStamp">The greatest timestamp of a pruned tombstone; see
+/// <see cref="ValueTable.PrunedStamp"/>.</param>
+/// <param name="Lineage">The <see cref="ValueLineage"/> of the entries; null if none is stored, as in a folder of
+/// version 0.1.1443.</param>
 internal sealed record StoredValues(
     IReadOnlyList<ValueEntry> Entries, ulong Newest, ulong PrunedStamp, ValueLineage? Lineage = null)
 {

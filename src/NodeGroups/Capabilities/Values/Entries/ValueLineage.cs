@@ -2,14 +2,16 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Values;
 
-/// <summary>Records from which earlier copies a copy of a group's shared values descends, and thus which writes it has
-/// seen. Immutable.</summary>
+/// <summary>Records which writes a copy of a group's shared values has seen, by tracking the earlier copies from which
+/// it descends. Immutable.</summary>
 /// <remarks>
-/// If a data folder has a value that the members lack, the value was either removed or never reached them. To tell
-/// which, a node that finds no complete copy to fetch starts an <i>era</i>, a history of writes with a random ID. Each
-/// copy that receives all entries inherits the era. As in a version vector, a copy records up to which timestamp it has
-/// each era's writes. That end is open in a running node. For a copy that is read from a data folder, it is the newest
-/// stored timestamp.
+/// <para>If a data folder has a value that the members lack, the value was either removed or never reached them. The
+/// lineages of the folder and the members tell which.</para>
+/// <para>A lineage is a list of <i>eras</i>, and resembles a version vector. An era is a history of writes with a
+/// random ID. A node starts an era when it finds no complete copy to fetch. A copy that receives all entries of another
+/// copy inherits its eras.</para>
+/// <para>Each era has an end: the timestamp up to which the copy has the era's writes. In a running node, the current
+/// era's end is open. When the copy is read from a data folder, that end becomes the newest stored timestamp.</para>
 /// </remarks>
 internal sealed class ValueLineage
 {

@@ -4,10 +4,10 @@ using NodeGroups.Values;
 namespace NodeGroups.Storage;
 
 /// <summary>The lines of shared values that are written to a data folder's file in one operation.</summary>
-/// <param name="Lines">The lines.</param>
-/// <param name="Groups">The groups with their part of the lines.</param>
-/// <param name="Omitted">The groups that must wait for the next batch, because the files still contain outdated lines
-/// of theirs.</param>
+/// <param name="Lines">All lines to write.</param>
+/// <param name="Groups">The lines of each group, which are marked as written afterwards.</param>
+/// <param name="Omitted">The groups whose new lines must wait for the next batch, because this batch first removes
+/// their outdated lines from the files.</param>
 internal sealed record Batch(
     IReadOnlyList<StoredLine> Lines,
     IReadOnlyList<(StoredGroup Group, List<StoredLine> Lines)> Groups,

@@ -12,7 +12,8 @@ internal sealed record EntryLine(GroupName Group, ValueEntry Entry) : StoredLine
 /// records of removed values).</summary>
 /// <param name="Group">The group.</param>
 /// <param name="Stamp">The timestamp.</param>
-/// <param name="Later">The whole line if it has unknown fields; otherwise null.</param>
+/// <param name="Later">The whole line if a later version has added fields, so that they are preserved; otherwise
+/// null.</param>
 internal sealed record ForgottenLine(GroupName Group, ulong Stamp, UnknownLine? Later = null) : StoredLine;
 
 /// <summary>A line of a data folder that holds a group's <see cref="ValueLineage"/>, the record of which writes the

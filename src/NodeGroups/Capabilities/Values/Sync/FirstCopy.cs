@@ -2,10 +2,11 @@ namespace NodeGroups.Values;
 
 /// <summary>Fetches the initial copy of a group's shared values for a joining node.</summary>
 /// <remarks>
-/// Two nodes that join together must not accept each other's empty copies, so only a member with a complete copy ends
-/// the search. If there is no such member, as after a restart of all nodes, one node <i>founds</i> the group by merging
-/// the entries of all members. The founder is the node with the newest data folder, because it can tell whether the
-/// other folders are outdated. The smallest ID breaks a tie.
+/// <para>Two nodes that join together must not accept each other's empty copies. So a node queries members until it
+/// finds one with a complete copy.</para>
+/// <para>There may be no such member, as after a restart of all nodes. One node then <i>founds</i> the group by merging
+/// the entries of all members. The founder is the node whose data folder has the newest write, because it can tell
+/// whether the other folders are outdated. The smallest ID breaks a tie.</para>
 /// </remarks>
 internal sealed class FirstCopy(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {

@@ -6,10 +6,10 @@ namespace NodeGroups.Values;
 /// <summary>Schedules anti-entropy for shared values: it decides when and with whom this node compares its entries, to
 /// repair writes that gossip missed.</summary>
 /// <remarks>
-/// A node with entries compares every 10 seconds, and sooner while it finds differences. Members that have just
-/// appeared come first, because they may be from the other side of a partition. A node without entries compares only
-/// with such members, so an idle group without values sends nothing. In a large group, only neighbours are chosen, so
-/// that comparisons open no connections.
+/// <para>A node compares with one member every 10 seconds, and sooner while it finds differences. Members that have
+/// just appeared come first, because they may be from the other side of a partition.</para>
+/// <para>A node without entries compares only with such members, so an idle group without values or tags sends nothing.
+/// In a large group, a node prefers its neighbours, so that comparisons open no connections.</para>
 /// </remarks>
 internal sealed class ValueRepair(ValuePeers peers, ValueCopy copy, ValueIntake intake)
 {

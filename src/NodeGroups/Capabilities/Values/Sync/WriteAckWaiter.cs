@@ -10,9 +10,10 @@ internal readonly record struct WriteOutcome(WriteResult Result, WriteResult Pos
 /// <summary>Waits up to two seconds until a local write of a shared value has reached another member and a data folder,
 /// if there are any.</summary>
 /// <remarks>
-/// Members are called one after another. The next member is called if a call fails or is slow, or if the write still
-/// needs a data folder. Members in other zones come first. While a call to another zone is pending, only the last
-/// attempt falls back to this node's zone.
+/// <para>The write is sent to one member at a time. The next member is called if a call fails or is slow, or if no data
+/// folder has the write yet.</para>
+/// <para>Members in other zones come first. If a call to another zone is slow, further members in other zones are
+/// tried. The last attempt before the timeout falls back to this node's zone.</para>
 /// </remarks>
 internal sealed class WriteAckWaiter(ValuePeers peers, ValueCopy copy, ValueEntry entry)
 {

@@ -29,7 +29,7 @@ internal sealed record ListedMap(string Map, int Count, long Bytes);
 /// <param name="Key">Its key.</param>
 /// <param name="Value">Its JSON as it was written.</param>
 /// <param name="Time">The time of the write.</param>
-/// <param name="Writer">The node that claims the write.</param>
+/// <param name="Writer">The node that wrote the value, according to the entry.</param>
 /// <param name="WriterName">That node's name; empty if it is not in view.</param>
 /// <param name="Refusal">Which member refuses the value as a shared setting, and why; null for none.</param>
 internal sealed record ListedValue(
@@ -48,16 +48,16 @@ internal sealed record ValueEdit(GroupName Group, string Map, string Key, byte[]
 
 /// <summary>The reply to a tool after a node has set or removed a shared value.</summary>
 /// <param name="Member">The name of the member that made the write.</param>
-/// <param name="IsComplete">Whether the member's copy was complete. If not, a value that it had not seen may
-/// win.</param>
-/// <param name="HadValue">Whether the key had a value there.</param>
+/// <param name="IsComplete">Whether the member's copy of the values was complete. If not, a write that it had not seen
+/// may supersede this write.</param>
+/// <param name="HadValue">Whether the key had a value in that copy before the write.</param>
 /// <param name="IsCopied">Whether another member acknowledged the write.</param>
 /// <param name="IsStored">Whether a member has stored the write in its data folder.</param>
-/// <param name="CanBeCopied">Whether another member keeps values.</param>
+/// <param name="CanBeCopied">Whether the group has another member that supports shared values.</param>
 /// <param name="CanBeStored">Whether a member has a data folder.</param>
 /// <param name="OtherMaps">If this is the map's first value, the names of some other maps in the group; otherwise
 /// null.</param>
-/// <param name="HasMoreMaps">Whether there are more than <paramref name="OtherMaps"/>.</param>
+/// <param name="HasMoreMaps">Whether the group has maps that <paramref name="OtherMaps"/> omits.</param>
 /// <param name="SettingProblem">Repeats the problem of <paramref name="Setting"/> for scripts and the tool of version
 /// 0.1.1443.</param>
 /// <param name="Setting">The write's effect as a shared setting; null for other maps.</param>

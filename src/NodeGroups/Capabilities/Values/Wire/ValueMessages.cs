@@ -50,11 +50,13 @@ internal sealed record MergeReply(bool IsKept, bool IsStored, bool HasChanged);
 /// <param name="Group">The group.</param>
 /// <param name="Purpose">Why the caller compares.</param>
 /// <param name="PrunedStamp">The greatest timestamp of a pruned tombstone that the caller knows of.</param>
-/// <param name="Sums">The caller's <see cref="ValueTable.Sums"/>; none if it has no entry.</param>
+/// <param name="Sums">The caller's checksum of each hash bucket of keys (<see cref="ValueTable.Sums"/>); empty if it
+/// has no entry.</param>
 /// <param name="After">The last key of the page before; null for the first page.</param>
-/// <param name="LineageHash">The hash of the caller's <see cref="ValueLineage"/>.</param>
-/// <param name="PrunedLineage">When no member has a complete copy, the lineage of the member that reported
-/// <paramref name="PrunedStamp"/>, if any.</param>
+/// <param name="LineageHash">The hash of the caller's <see cref="ValueLineage"/>, so that the reply can omit an equal
+/// lineage.</param>
+/// <param name="PrunedLineage">The lineage of the node from which <paramref name="PrunedStamp"/> comes. The member uses
+/// both to find the outdated entries in its data folder. Set only for <see cref="ComparisonPurpose.Founding"/>.</param>
 internal sealed record CompareRequest(
     GroupName Group,
     ComparisonPurpose Purpose,
@@ -67,7 +69,8 @@ internal sealed record CompareRequest(
 /// <summary>One page of a comparison of shared values: summaries of the member's entries that may differ from the
 /// caller's.</summary>
 /// <param name="Answer">Whether the member takes part.</param>
-/// <param name="NewestStored">See <c>ValueCopy.NewestStored</c>.</param>
+/// <param name="NewestStored">The newest timestamp that the member loaded from its data folder. If no member has a
+/// complete copy, it decides who collects the entries.</param>
 /// <param name="PrunedStamp">The greatest timestamp of a pruned tombstone that the member knows of.</param>
 /// <param name="Buckets">A bit for each hash bucket of keys whose checksums differ.</param>
 /// <param name="Summaries">The member's entries in these buckets, in the order of their keys.</param>

@@ -5,7 +5,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>A handler that was registered with <c>AddNodeGroupsHandler</c>.</summary>
 /// <param name="Method">The method's name.</param>
-/// <param name="Service">The handler's service.</param>
+/// <param name="Service">The type of the service that is resolved for each call.</param>
 /// <param name="Create">Creates the handler for a node.</param>
 internal sealed record HandlerRegistration(string Method, Type Service, Func<ApplicationScopes, Handler> Create);
 
