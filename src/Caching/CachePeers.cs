@@ -7,8 +7,8 @@ namespace NodeGroups.Caching;
 /// <summary>Tracks which members have the same HybridCache or FusionCache, and can therefore publish invalidations.
 /// Thread-safe.</summary>
 /// <remarks>
-/// A member is assumed to have the cache until it denies that in reply to a query, which versions up to 0.1.1443 never
-/// do. Any later message from its cache overrides the denial.
+/// A member is assumed to have the cache until it denies that in reply to a query. A later message from its cache
+/// overrides the denial. Nodes of 0.1.1443 or older do not know the query, so they always count.
 /// </remarks>
 internal sealed class CachePeers(CacheContext context, string topic)
 {

@@ -1,8 +1,8 @@
 namespace NodeGroups.Caching;
 
 /// <summary>
-/// Whether a cache's message about newly met members (see <see cref="Greetings"/>) lists a node, and when the sender
-/// met that node.
+/// Whether a cache's greeting lists a node, and when the sender met that node. A greeting is a message that names newly
+/// met members (see <see cref="Greetings"/>).
 /// </summary>
 internal enum GreetedNode
 {

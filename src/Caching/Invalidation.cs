@@ -24,9 +24,9 @@ internal enum InvalidationKind : byte
 /// <summary>One invalidation of a HybridCache or FusionCache. A gossip message contains one or more, each encoded as
 /// kind, length and content.</summary>
 /// <remarks>
-/// On the wire, the optional <see cref="Times"/> precede the invalidation as an extra item, disguised as a list of
-/// member IDs (<see cref="Greetings"/>) that starts with zero. Version 0.1.1443 ignores such a list, but would warn
-/// about a new kind.
+/// Version 0.1.1443 does not know <see cref="Times"/>, and would warn about a new kind. So the times precede their
+/// invalidation as an extra item of the kind <see cref="InvalidationKind.Greeting"/>, a list of member IDs. The first
+/// ID is zero, which marks the item. That version ignores it.
 /// </remarks>
 internal readonly record struct Invalidation(InvalidationKind Kind, ReadOnlyMemory<byte> Content)
 {

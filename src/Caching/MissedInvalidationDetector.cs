@@ -5,12 +5,12 @@ namespace NodeGroups.Caching;
 /// <summary>Clears a HybridCache or FusionCache after a membership change that may have lost an invalidation which
 /// gossip neither repairs nor reports. Thread-safe.</summary>
 /// <remarks>
-/// <para>When a member with the cache dies, its last invalidations may be lost. If it was only partitioned, it may
-/// publish more. Gossip repairs those if it returns within the retention, but not if it returns later or is
-/// replaced.</para>
+/// <para>When a member with the cache dies, its last invalidations may be lost, so the cache is cleared. If the member
+/// was only partitioned, it may publish more. Gossip repairs those only if the member returns within the retention. So
+/// the cache is cleared again if the member returns later, or a new node replaces it.</para>
 /// <para>Separate clusters can also merge, as when an instance started during a partition. Gossip sees only a join. So
 /// each cache announces the members that it meets (<see cref="Greetings"/>). A late announcement from a node that was
-/// unknown at startup reveals the merge.</para>
+/// unknown at startup reveals the merge, and clears the cache.</para>
 /// </remarks>
 internal sealed class MissedInvalidationDetector(
     CacheContext context, string topic, InvalidationSender sender, InvalidationInbox inbox)

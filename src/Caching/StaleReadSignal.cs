@@ -5,8 +5,8 @@ namespace NodeGroups.Caching;
 /// a partition. HybridCache and FusionCache then clear their memory.
 /// </summary>
 /// <remarks>
-/// If they use the distributed cache as their L2 cache, an invalidation can arrive before the new value, so that they
-/// reload the old value.
+/// If the distributed cache is their L2 cache, an invalidation can then arrive before the new value. They would reload
+/// the old value, and keep it in memory.
 /// </remarks>
 internal static class StaleReadSignal
 {

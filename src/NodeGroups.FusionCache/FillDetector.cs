@@ -4,14 +4,15 @@ using ZiggyCreatures.Caching.Fusion.Locking;
 
 namespace NodeGroups.Caching;
 
-/// <summary>When FusionCache acquired and released the lock of a key, in UTC ticks. It holds that lock while it loads
-/// the key after a miss, which is called a fill, and releases it before it writes the L2 cache.</summary>
+/// <summary>The time span, in UTC ticks, of a <em>fill</em>: FusionCache's load of a key after a miss. It shows whether
+/// a change overlapped the load. The span is that of the key's lock, which FusionCache releases before it writes the L2
+/// cache.</summary>
 internal sealed record Fill(string Key, long Began, long Stored);
 
 /// <summary>Wraps FusionCache's key locks to distinguish a load after a miss (a fill) from an explicit
 /// <c>Set</c>.</summary>
-/// <remarks>Both publish the same backplane message. But only a fill holds its key's lock, and the method that releases
-/// the lock then publishes.</remarks>
+/// <remarks>Both publish the same backplane message. But only a fill takes its key's lock, and it publishes just after
+/// releasing the lock. So each release is kept in an <c>AsyncLocal</c>, where the publication finds it.</remarks>
 internal sealed class FillDetector(IFusionCacheMemoryLocker locker) : IFusionCacheMemoryLocker
 {
     private readonly AsyncLocal<Fill?> _last = new();

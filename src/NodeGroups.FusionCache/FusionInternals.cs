@@ -9,9 +9,9 @@ namespace NodeGroups.Caching;
 /// <summary>
 /// Gives the backplane access to non-public fields and methods of FusionCache, through <c>UnsafeAccessor</c>.
 /// </summary>
-/// <remarks>The public API gives a backplane neither its cache nor a way to invalidate only memory: after a
-/// <c>Clear</c> message, reads delete older L2 entries too. <see cref="CacheMemory.Find"/> tries each accessor, so an
-/// incompatible version causes a warning and loses no entry.</remarks>
+/// <remarks>The public API does not give a backplane its cache. Nor can it invalidate only memory: after a <c>Clear</c>
+/// message, reads delete older L2 entries too. <see cref="CacheMemory.Find"/> tries each accessor first, so an
+/// incompatible FusionCache version causes a warning and loses no entry.</remarks>
 internal static class FusionInternals
 {
     public const string EntryType = Namespace + "IFusionCacheEntry" + Assembly;

@@ -8,7 +8,8 @@ namespace NodeGroups.Caching;
 /// <remarks>
 /// These races with the L2 cache remain, and leave a stale value until it expires:
 /// <list type="bullet">
-/// <item>A fill's write reaches the L2 cache after a change, and its instance cannot tell or exits.</item>
+/// <item>A fill overwrites a change in the L2 cache, and its instance does not notice, or exits before undoing
+/// that.</item>
 /// <item>A change arrives while <c>TryGet</c> or <c>GetOrDefault</c> reads the L2 cache.</item>
 /// <item>An instance calls <c>Set</c> while its own factory for that key runs.</item>
 /// <item>A tag is removed during a background factory, after <c>EagerRefreshThreshold</c> or a timeout.</item>
@@ -16,9 +17,9 @@ namespace NodeGroups.Caching;
 /// many other keys change that a <see cref="StampTable"/> forgets the key.</item>
 /// </list>
 /// </remarks>
-/// <param name="subscription">The cache's handlers.</param>
-/// <param name="memory">The cache's memory, if it can be reached.</param>
-/// <param name="keys">The cache's keys.</param>
+/// <param name="subscription">FusionCache's callbacks for backplane messages.</param>
+/// <param name="memory">The cache's in-memory entries; null if they are not accessible.</param>
+/// <param name="keys">Recognizes the keys of tags and of <c>Clear</c>.</param>
 /// <param name="clock">The clock with which the cache stamps its entries.</param>
 /// <param name="diagnostics">The cache's log and metrics.</param>
 internal sealed class SubscribedCache(

@@ -8,9 +8,9 @@ namespace NodeGroups.Caching;
 
 /// <summary>Generates a subclass of <see cref="ClusterHybridCache"/> at run time, to override the
 /// <c>GetOrCreateAsync</c> overload whose factory takes a <c>HybridCacheEntryContext</c>.</summary>
-/// <remarks>The overload exists from version 11 on, and compiling against that version would force it on every
-/// application. Native AOT programs get the base class's implementation, which does not copy L2 hits into
-/// memory.</remarks>
+/// <remarks>The overload exists from HybridCache 11 on, and compiling against that version would force it on every
+/// application. Native AOT programs cannot generate the subclass. They get HybridCache's default implementation, which
+/// does not copy L2 hits into memory.</remarks>
 internal static class ContextOverload
 {
     private const string AssemblyName = "NodeGroups.HybridCache.ContextOverload";

@@ -9,8 +9,8 @@ internal delegate ValueTask TagRefresh(string[] tags, CancellationToken cancella
 /// <summary>Wraps HybridCache's L2 cache. It discards the writes that applying a received invalidation would cause
 /// (<see cref="LocalInvalidationScope"/>), and factory results that are already invalidated.</summary>
 /// <remarks>
-/// The public methods that read must not use the <c>async</c> keyword; see <see cref="Load"/>. HybridCache does not
-/// call the synchronous methods.
+/// The public methods that read must not be <c>async</c>, or HybridCache would not see the <see cref="Load"/> that they
+/// set. The synchronous methods are unguarded, because HybridCache does not call them.
 /// </remarks>
 internal class GuardedL2Cache(
     IDistributedCache level, InvalidationHistory history, CacheContext context, TagRefresh refreshTags) : IDistributedCache

@@ -7,8 +7,8 @@ namespace NodeGroups.Caching;
 /// because it could replace a newer value.</summary>
 /// <param name="memory">The application's memory cache, which others use too.</param>
 /// <param name="history">The cache's recent invalidations.</param>
-/// <param name="hasL2Cache">Whether there is an L2 cache. If so, a <see cref="Load"/> expires an entry when its tag is
-/// invalidated.</param>
+/// <param name="hasL2Cache">Returns whether there is an L2 cache. If so, each entry gets its <see cref="Load"/> as a
+/// change token, which expires the entry when one of its tags is invalidated.</param>
 internal sealed class GuardedMemory(IMemoryCache memory, InvalidationHistory history, Func<bool> hasL2Cache)
     : IMemoryCache
 {

@@ -9,9 +9,9 @@ internal delegate ValueTask<T> FactoryCall<T>(Delegate factory, object? state, o
 /// <summary>Runs HybridCache's <c>GetOrCreateAsync</c> so that a value which was invalidated while its factory ran is
 /// neither stored nor returned to callers that arrived after the invalidation.</summary>
 /// <remarks>
-/// HybridCache lets later callers join a running factory. So an invalidated factory ends with an exception, which
-/// stores nothing and reaches all of them. Callers that may have seen an invalidation since the first caller arrived
-/// retry. The others take the value from the exception.
+/// HybridCache lets later callers join a running factory, whose value may be stale by then. So an invalidated value is
+/// thrown inside an exception: HybridCache stores nothing, and every caller catches it. A caller retries if any
+/// invalidation came between the first call and its own. The other callers take the value from the exception.
 /// </remarks>
 internal sealed class GuardedReads(ClusterHybridCache outer, InnerCache inner, CacheContext context)
 {

@@ -16,8 +16,8 @@ internal enum LoadSource
 /// token, it later expires the value in memory when one of its tags is invalidated.</summary>
 /// <remarks>
 /// HybridCache passes only the key to its memory and L2 caches, so this object travels in an <c>AsyncLocal</c>. The
-/// callback that sets it must not be <c>async</c>, or the HybridCache method that called it, and later stores the
-/// value, would not see it.
+/// callback that sets it must not be <c>async</c>. Otherwise the <c>AsyncLocal</c> would be reset when the callback
+/// returns, before HybridCache stores the value.
 /// </remarks>
 internal sealed class Load(InvalidationHistory history, LoadSource source, string key, long number) : IChangeToken
 {

@@ -6,7 +6,7 @@ namespace NodeGroups.Discovery;
 internal sealed record EndpointListing(MemberEndpoint[] Endpoints, CancellationTokenSource Outdated);
 
 /// <summary>An address at which a member offers a service.</summary>
-/// <param name="Tag">The <see cref="EndpointTag"/> of the service.</param>
+/// <param name="Tag">The name of the node tag that offers the service (<see cref="EndpointTag"/>).</param>
 /// <param name="Url">The address.</param>
 /// <param name="Member">The member, which may have further addresses.</param>
 /// <param name="Exclusions">The reasons to avoid the member.</param>

@@ -8,7 +8,7 @@ namespace NodeGroups.Discovery;
 /// <param name="directory">What the members offer.</param>
 /// <param name="query">The names of the service and its endpoint.</param>
 /// <param name="schemes">The schemes that the caller accepts, the preferred one first.</param>
-/// <param name="options">The caller's options.</param>
+/// <param name="options">Decides whether an endpoint gets the service's name as its host name.</param>
 internal sealed class MemberEndpointProvider(
     EndpointDirectory directory, ServiceEndpointQuery query, IReadOnlyList<string> schemes, NodeGroupsServiceEndpointProviderOptions options)
     : IServiceEndpointProvider, IHostNameFeature

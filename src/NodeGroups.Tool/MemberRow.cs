@@ -81,7 +81,7 @@ internal sealed class MemberRow(JsonElement json)
     /// <summary>Gets its zone; empty if it has none.</summary>
     public string Zone => json.TryGetProperty("tags", out JsonElement tags) ? Text(tags, TagRules.Zone) : string.Empty;
 
-    /// <summary>Gets the other tags as <c>name=value</c>. Views and the reports of old nodes have none.</summary>
+    /// <summary>Gets the other tags as <c>name=value</c>. Views have none, nor do the reports of 0.1.1067.</summary>
     public string Tags
     {
         get

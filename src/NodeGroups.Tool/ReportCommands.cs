@@ -76,7 +76,7 @@ internal static class ReportCommands
         }
     }
 
-    /// <summary>Prints a line for each group that has shared values. Old nodes report none.</summary>
+    /// <summary>Prints a line for each group that has shared values. Nodes of 0.1.1067 report none.</summary>
     private static void WriteValues(JsonElement report, Output output)
     {
         foreach (JsonElement group in report.GetProperty("groups").EnumerateArray())
@@ -111,7 +111,7 @@ internal static class ReportCommands
     }
 
     /// <summary>
-    /// Prints recently refused connections, because a missing node may have another key. Old nodes report none.
+    /// Prints recently refused connections, because a missing node may have another key.
     /// </summary>
     private static void WriteRefusals(JsonElement report, Output output)
     {
@@ -140,7 +140,7 @@ internal static class ReportCommands
         }
         catch (CallFailedException exception) when (exception.Error.Reason == CallResult.UnknownMethod)
         {
-            // An old node has only the view.
+            // A node of 0.1.0 has only the view.
         }
 
         if (!session.Output.IsJson)

@@ -39,7 +39,7 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
     /// <summary>Gets the members of a group; null if the queried node does not know it.</summary>
     public async Task<List<MemberRow>?> FindMembersAsync(string group, CancellationToken cancellationToken)
     {
-        // Old nodes expect the list, though they do not read it.
+        // In 0.1.0, the request always has the list of members, though the node does not read it.
         byte[] request = Encoding.ASCII.GetBytes($$"""{"group":"{{group}}","members":[]}""");
         try
         {
@@ -198,7 +198,7 @@ internal sealed class Session(MemberClient client, Arguments arguments, Output o
         }
         catch (CallFailedException exception) when (exception.Error.Reason == CallResult.UnknownMethod)
         {
-            return null; // An old node has no report.
+            return null; // A node of 0.1.0 has no report.
         }
     }
 

@@ -218,7 +218,7 @@ internal static class ValueCommands
     }
 
     /// <summary>
-    /// Lists the other maps if the write created a map, whose name may be a typo. Older nodes do not report this.
+    /// Lists the other maps if the write created a map, whose name may be a typo.
     /// </summary>
     private static void WriteHints(JsonElement reply, string map, Output output)
     {

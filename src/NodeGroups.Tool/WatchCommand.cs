@@ -7,8 +7,8 @@ namespace NodeGroups.Tool;
 /// <param name="connect">Connects to a node. A reconnection can reach another node, for example behind a service
 /// name.</param>
 /// <param name="explain">Explains a failure, or returns null if the failure is unexpected.</param>
-/// <param name="output">Takes the changes.</param>
-/// <param name="errors">Takes lines about lost connections and restarts.</param>
+/// <param name="output">Prints the changes.</param>
+/// <param name="errors">Prints lines about lost connections and restarts.</param>
 /// <param name="hasReader">Returns whether the output is still read.</param>
 internal sealed class WatchCommand(
     Func<CancellationToken, Task<Session>> connect,

@@ -5,9 +5,10 @@ namespace NodeGroups.Caching;
 /// <summary>Keeps the distributed cache through a restart of all instances, by deciding which instance saves the
 /// entries and which loads them.</summary>
 /// <remarks>
-/// Only an instance with all writes may save. So instances start and shut down under a lock in a shared folder, and
-/// each keeps a marker file there until another instance with a marker has acknowledged its entries. The owner of the
-/// last marker thus has all writes. <c>docs/internals/distributed-cache.md</c> has the rules.
+/// Only an instance that has all writes may save. So each instance creates a marker file in a shared folder at startup.
+/// At shutdown, it deletes the marker once another instance with a marker has acknowledged its entries. The owner of
+/// the last marker thus has all writes, and saves them. A lock in the folder serializes these steps.
+/// <c>docs/internals/distributed-cache.md</c> has the rules.
 /// </remarks>
 internal sealed class CacheRestart(NodeContext node, SavedFiles files, SavedEntries entries, RestartDiagnostics diagnostics)
 {

@@ -9,7 +9,7 @@ namespace NodeGroups.Discovery;
 
 /// <summary>
 /// Runs the application's health checks for service discovery, and tags the node as unhealthy while any check is
-/// unhealthy, and briefly while first results are pending. Thread-safe.
+/// unhealthy. At startup, the tag is also set until the first results arrive, for at most 5 seconds. Thread-safe.
 /// </summary>
 /// <remarks>
 /// This is not an <see cref="IHealthCheckPublisher"/>, because all publishers share one period, and shortening it would

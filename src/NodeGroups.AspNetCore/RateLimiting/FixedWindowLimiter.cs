@@ -5,10 +5,9 @@ namespace NodeGroups.RateLimiting;
 /// <summary>The cluster-wide fixed-window rate limiter of one key. Its count is in the <see cref="PermitCounter"/>.
 /// Thread-safe.</summary>
 /// <remarks>
-/// .NET discards idle limiters, and .NET 10 discards a whole chain of limiters when one of them is idle. So in a chain,
-/// this limiter reports idleness only after its window. Outside a chain, it may report it earlier, which bounds the
-/// memory for made-up keys. A call of <see cref="TryReplenish"/> shows that there is no chain, because a .NET 10 chain
-/// does not forward that call.
+/// .NET discards limiters that report being idle. This limiter may report that before its window ends, which bounds the
+/// memory for keys that clients make up. But .NET 10 discards a whole chain of limiters when one of them is idle. So in
+/// a chain, this limiter becomes idle only after its window.
 /// </remarks>
 internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key, int limit) : ReplenishingRateLimiter
 {
@@ -46,6 +45,8 @@ internal sealed class FixedWindowLimiter(RateLimitStarter starter, PermitKey key
 
     private TimeSpan Age => s_clock.GetElapsedTime(_created);
 
+    /// <summary>Records that this limiter is not in a chain, because a .NET 10 chain does not forward this
+    /// call.</summary>
     public override bool TryReplenish()
     {
         _isOutsideChain = true;

@@ -8,10 +8,11 @@ namespace NodeGroups.RateLimiting;
 
 /// <summary>Counts the permits of rate limits across all instances. Thread-safe.</summary>
 /// <remarks>
-/// Each key has one owner that counts its permits. Other instances call the owner, unless they know that the limit is
-/// reached. If the owner is suspect or does not reply, they decide from the last known count. On a membership change
-/// and at shutdown, each instance sends the counts that it knows to the keys' owners. A new instance waits for these
-/// counts before it decides, and a former owner forwards requests.
+/// <para>Each key has one owner that counts its permits. Other instances call the owner, unless they know that the
+/// limit is reached. If the owner is suspect or does not reply, they decide from the last known count.</para>
+/// <para>Keys move when the members change. So on each change and at shutdown, an instance sends the counts that it
+/// knows to the keys' owners. A new instance waits for these counts before it decides. A former owner forwards requests
+/// to the new owner.</para>
 /// </remarks>
 internal sealed partial class PermitCounter
 {

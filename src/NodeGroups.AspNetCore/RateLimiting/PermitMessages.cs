@@ -29,8 +29,8 @@ internal readonly record struct PermitCount(PermitKey Key, int Used, TimeSpan Ti
 
 /// <summary>A request for rate limit permits, sent to the instance that owns the key.</summary>
 /// <param name="Known">The count that the sender knows, which a new owner may not have yet.</param>
-/// <param name="Permits">The permits; 0 only checks whether any is left.</param>
-/// <param name="Limit">The permits of a window.</param>
+/// <param name="Permits">The number of permits to take; 0 only checks whether any is left.</param>
+/// <param name="Limit">The most permits that one window allows.</param>
 /// <param name="IsForwarded">Whether a former owner forwarded the request.</param>
 internal sealed record PermitRequest(PermitCount Known, int Permits, int Limit, bool IsForwarded = false);
 

@@ -6,7 +6,8 @@ namespace NodeGroups.RateLimiting;
 /// <summary>Stores the rate limit counts of one instance: those of the keys that it owns, and the last known counts of
 /// other keys. Thread-safe.</summary>
 /// <param name="clock">The clock.</param>
-/// <param name="onFull">Is called when a key has to share a counter, at most once a minute.</param>
+/// <param name="onFull">Is called, at most once a minute, when keys must share counters because the table was
+/// full.</param>
 internal sealed class PermitTable(TimeProvider clock, Action onFull)
 {
     /// <summary>The most keys with their own counter. They take about 12 MiB.</summary>
@@ -166,8 +167,8 @@ internal sealed class PermitTable(TimeProvider clock, Action onFull)
 }
 
 /// <summary>
-/// Why this instance decides a rate-limited request itself: it acts as the key's owner (also if it knows that the limit
-/// is reached), or the owner is unavailable.
+/// Why this instance decides a rate-limited request itself: as the key's owner, or because the owner is unavailable. An
+/// instance that knows that the limit is reached also decides as the owner.
 /// </summary>
 internal enum DecisionSource
 {

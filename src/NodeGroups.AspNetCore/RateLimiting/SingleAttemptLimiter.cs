@@ -9,7 +9,7 @@ namespace NodeGroups.RateLimiting;
 /// <remarks>The middleware first tries all limiters with <c>AttemptAcquire</c>. If one refuses, as ours always do, it
 /// tries all again with <c>AcquireAsync</c>, without returning the first permits. So this class skips the first
 /// round.</remarks>
-/// <param name="inner">The application's <c>GlobalLimiter</c>.</param>
+/// <param name="inner">The application's <c>GlobalLimiter</c>; null if it has none.</param>
 internal sealed class SingleAttemptLimiter(PartitionedRateLimiter<HttpContext>? inner) : PartitionedRateLimiter<HttpContext>
 {
     public override RateLimiterStatistics? GetStatistics(HttpContext resource) => AsGlobalLimiter(() => inner?.GetStatistics(resource));

@@ -3,8 +3,8 @@ namespace NodeGroups.SignalR;
 /// <summary>Decides when a SignalR client is so far behind that its connection is closed. Not thread-safe.</summary>
 /// <remarks>
 /// The size of the backlog alone is misleading: after a pause of this server, all other servers send their queues at
-/// once, far faster than a healthy client reads. So a backlog above 8 MiB is tolerated, up to a hard limit, while the
-/// client reads 2 MiB every 10 seconds.
+/// once, far faster than a healthy client reads. So a backlog may exceed 8 MiB while the client reads at least 2 MiB
+/// every 10 seconds. The hard limit is 32 MiB, plus 8 MiB for each other server.
 /// </remarks>
 /// <param name="time">The clock.</param>
 /// <param name="heapBytes">The heap limit. A backlog may use at most a quarter of it.</param>

@@ -5,9 +5,10 @@ namespace NodeGroups.SignalR;
 /// request is a <em>mute</em>. It is lifted when a matching client appears. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A server sends each message to all servers that have not muted its address (its key). If servers announced the keys
-/// of their clients instead, every connect and group join would wait for all servers. With mutes, a connect or join
-/// waits only for the servers that have used the key in the last few seconds.
+/// A message's key is the group, user or connection that it addresses. A server sends each message to all servers that
+/// have not muted its key. If servers announced the keys of their clients instead, every connect and group join would
+/// wait for all servers. With mutes, a connect or join waits only for the servers that have used the key in the last
+/// few seconds.
 /// </remarks>
 internal sealed class GrantedMutes(
     ConnectionTable connections, HubChannel channel, ServerRequests requests, TimeProvider time)

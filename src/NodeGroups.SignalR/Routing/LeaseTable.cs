@@ -2,11 +2,11 @@ namespace NodeGroups.SignalR;
 
 /// <summary>
 /// Stores expiring entries by SignalR address (group, user or connection) and server. The backplane keeps its
-/// <em>mutes</em> in it: one server's requests that another briefly send nothing for an address. Thread-safe.
+/// <em>mutes</em> in it. A mute asks a server to briefly stop sending messages for an address. Thread-safe.
 /// </summary>
 /// <typeparam name="T">The entries.</typeparam>
 /// <param name="time">The clock.</param>
-/// <param name="endOf">Returns when an entry ends, in the time of <see cref="Now"/>.</param>
+/// <param name="endOf">Returns the value of <see cref="Now"/> at which an entry expires.</param>
 internal sealed class LeaseTable<T>(TimeProvider time, Func<T, long> endOf)
     where T : class
 {

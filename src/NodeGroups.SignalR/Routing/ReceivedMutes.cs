@@ -5,8 +5,9 @@ namespace NodeGroups.SignalR;
 /// Each such request, a <em>mute</em>, lasts 2 seconds. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A mute starts at the timestamp of the message that caused it, by this server's clock. However late a mute arrives,
-/// it therefore expires before the other server forgets it. Forgetting a mute here costs only traffic.
+/// A mute must expire here before the other server forgets it, or a new client there would miss messages. So its 2
+/// seconds count from when this server sent the message that caused it, however late the mute arrives. Forgetting a
+/// mute here costs only traffic.
 /// </remarks>
 internal sealed class ReceivedMutes(TimeProvider time)
 {

@@ -5,7 +5,7 @@ namespace NodeGroups.SignalR;
 /// group, user or connection. Asking a sender to stop unwanted messages (<see cref="Mute"/>) pays off only if they
 /// repeat. Not thread-safe.
 /// </summary>
-/// <param name="window">The milliseconds within which a use counts as a repetition.</param>
+/// <param name="window">The milliseconds within which a second message counts as a repetition.</param>
 internal sealed class RepeatFilter(long window)
 {
     private const int SlotBits = 14;

@@ -22,8 +22,9 @@ internal enum HubPacketKind : byte
 internal abstract record HubPacket;
 
 /// <summary>A packet that carries a SignalR message for the receiving server's clients.</summary>
-/// <param name="Stamp">The time of the sender's monotonic clock, in milliseconds.</param>
-/// <param name="Keys">The addresses. A connection gets one copy for each key that it matches.</param>
+/// <param name="Stamp">The sender's monotonic time in milliseconds, which a <see cref="Mute"/> echoes.</param>
+/// <param name="Keys">The groups, users or connections addressed. A connection gets one copy for each key that it
+/// matches.</param>
 /// <param name="Excluded">The IDs of connections that get no copy.</param>
 /// <param name="Payloads">The message in each protocol of the hub.</param>
 internal sealed record Delivery(
@@ -58,7 +59,8 @@ internal sealed record Request(long Id, HubQuery Query) : HubPacket;
 
 /// <summary>A SignalR server's reply to a <see cref="Request"/>.</summary>
 /// <param name="Id">The request's id.</param>
-/// <param name="IsFound">Whether the server has what was requested, such as the connection.</param>
+/// <param name="IsFound">Whether the server has what was requested, such as the connection. The requester itself
+/// creates an answer with false if the request cannot be queued, or the node lacks the channel.</param>
 internal sealed record Answer(long Id, bool IsFound) : HubPacket
 {
     /// <summary>Gets the reason why the request failed; null if it succeeded.</summary>

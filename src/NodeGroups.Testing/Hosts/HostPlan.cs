@@ -8,9 +8,9 @@ namespace NodeGroups.Testing;
 /// <param name="Application">Builds the application.</param>
 /// <param name="Seeds">The seed nodes; null for the application's own.</param>
 /// <param name="Random">The random number generator of this process.</param>
-/// <param name="ClockOffset">Returns how far the host's date and time are ahead.</param>
+/// <param name="ClockOffset">Returns how far the host's clock is ahead of the cluster's.</param>
 /// <param name="Disk">The host's files.</param>
-/// <param name="HeapLimit">The size of its heap.</param>
+/// <param name="HeapLimit">The heap limit that the node sees, in bytes.</param>
 internal sealed record HostPlan(
     string Name,
     Endpoint Endpoint,

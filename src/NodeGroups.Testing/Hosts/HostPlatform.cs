@@ -11,8 +11,8 @@ namespace NodeGroups.Testing;
 /// <param name="random">The random number generator of the process.</param>
 /// <param name="disk">The host's files.</param>
 /// <param name="world">What all hosts share.</param>
-/// <param name="endpoint">The host's network endpoint, which has the delay of a starved thread pool.</param>
-/// <param name="heapLimit">The size of the process's heap.</param>
+/// <param name="endpoint">Tells how long queued work waits while the test starves the host's thread pool.</param>
+/// <param name="heapLimit">The heap limit that the node sees, in bytes.</param>
 internal sealed class HostPlatform(
     TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world, Endpoint endpoint, long heapLimit)
     : Platform(clock)

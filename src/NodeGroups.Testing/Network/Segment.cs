@@ -7,7 +7,7 @@ namespace NodeGroups.Testing;
 /// The unit that a <see cref="Wire"/> delivers: a batch of frames, or the signal that the connection has closed.
 /// </summary>
 /// <remarks>
-/// The arrival time <c>Due</c> includes <c>Delay</c>, which is the wait for a slow receiving process.
+/// <c>Due</c> is the arrival time. <c>Delay</c> is the part of the wait that a slow receiving process causes.
 /// </remarks>
 internal readonly record struct Segment(SendChunk Frames, PeerSignal End, TimeSpan Due = default, TimeSpan Delay = default)
 {

@@ -7,7 +7,7 @@ namespace NodeGroups.Testing;
 /// </summary>
 /// <param name="clock">The cluster's clock.</param>
 /// <param name="random">Decides delays and losses.</param>
-/// <param name="transcript">Receives all frames.</param>
+/// <param name="transcript">Adds the sent frames to the run's hash.</param>
 internal sealed class TestNetwork(TimeProvider clock, DeterministicRandom random, Transcript transcript)
 {
     private const int Port = 7400;

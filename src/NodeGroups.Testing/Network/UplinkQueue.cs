@@ -6,7 +6,7 @@ namespace NodeGroups.Testing;
 /// Queues the segments of one <see cref="Wire"/> that wait for a bandwidth-limited <see cref="Uplink"/>. The network's
 /// lock guards it.
 /// </summary>
-/// <param name="link">The link.</param>
+/// <param name="link">The link whose bandwidth the segments share.</param>
 /// <param name="forward">Takes a segment whose last byte has passed the link.</param>
 /// <param name="onCapacity">Runs when fewer bytes wait.</param>
 internal sealed class UplinkQueue(Uplink link, Action<Segment> forward, Action onCapacity)

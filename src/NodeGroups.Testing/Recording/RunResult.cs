@@ -4,9 +4,9 @@ namespace NodeGroups.Testing;
 /// The result of one run of a test scenario. A child process passes it to the test's process through a file.
 /// </summary>
 /// <param name="Seed">The seed.</param>
-/// <param name="Elapsed">The time at the end.</param>
+/// <param name="Elapsed">How long the run took, by the cluster's clock.</param>
 /// <param name="Hash">The <see cref="Transcript.Hash"/> at the end.</param>
-/// <param name="Lines">The last lines.</param>
+/// <param name="Lines">The last lines of the transcript.</param>
 /// <param name="Failure">The cause of the failure, with its stack; null if the run has passed.</param>
 internal sealed record RunResult(int Seed, TimeSpan Elapsed, ulong Hash, TranscriptLine[] Lines, string? Failure)
 {

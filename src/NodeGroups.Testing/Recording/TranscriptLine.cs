@@ -4,7 +4,8 @@ namespace NodeGroups.Testing;
 /// <param name="Number">The line's position in the run, from 0.</param>
 /// <param name="Text">The time, the source and what happened.</param>
 /// <param name="Hash">The <see cref="Transcript.Hash"/> of the run up to here.</param>
-/// <param name="IsOfLibrary">Whether a node wrote it, and not the application or the scenario.</param>
+/// <param name="IsOfLibrary">Whether it is in one of the node's main log categories. A failure message limits such
+/// lines separately.</param>
 /// <param name="Stack">The stack trace of the exception that the line names; null for none.</param>
 /// <param name="EventId">The ID of its log event; 0 if it has none. It is known only in the process of the run.</param>
 internal readonly record struct TranscriptLine(

@@ -4,7 +4,7 @@ namespace NodeGroups.Testing;
 /// The clock of a test run in virtual time. Time stands still until <see cref="FireNext"/> advances it to the next
 /// timer. Only the thread that created the clock may use it.
 /// </summary>
-/// <param name="onOtherThread">Is called by any other thread that uses the clock.</param>
+/// <param name="onOtherThread">Is called on any other thread that uses the clock, to fail the run.</param>
 internal sealed class VirtualClock(Action onOtherThread) : TimeProvider
 {
     private static readonly DateTimeOffset s_start = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);

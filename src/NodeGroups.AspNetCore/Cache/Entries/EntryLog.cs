@@ -3,7 +3,7 @@ namespace NodeGroups.Caching;
 /// <summary>Stores one instance's entries of the distributed cache, indexed by key, by arrival (for replication) and by
 /// age. It evicts the oldest entries to stay within its memory limit.</summary>
 /// <param name="bytesLimit">The memory limit.</param>
-/// <param name="start">The position before the first entry.</param>
+/// <param name="start">The position after which the log starts. Each arriving entry gets the next position.</param>
 internal sealed class EntryLog(long bytesLimit, long start = 0)
 {
     /// <summary>Bytes that only replace others add an eighth to <see cref="Turnover"/>. Renewals thus cannot keep

@@ -1,11 +1,11 @@
 namespace NodeGroups.Caching;
 
 /// <summary>Orders the changes of one cache key, so that the last writer wins on every instance.</summary>
-/// <param name="Stamp">The time of the write in UTC ticks, raised above those of the writes that its instance had
-/// seen.</param>
+/// <param name="Stamp">The time of the write in UTC ticks. The writer raises it above the stamps that it has seen (a
+/// hybrid logical clock).</param>
 /// <param name="Author">A random number that stands for the writing instance, and breaks ties.</param>
-/// <param name="Expiry">The expiry. A read that renews the entry raises this, because a higher stamp could beat a
-/// removal.</param>
+/// <param name="Expiry">When the entry expires, which breaks remaining ties. A read that renews the entry raises the
+/// expiry and not the stamp, because a higher stamp could undo a removal.</param>
 internal readonly record struct EntryVersion(long Stamp, ulong Author, EntryExpiry Expiry)
 {
     /// <summary>Returns whether this version supersedes another, regardless of the order of arrival.</summary>

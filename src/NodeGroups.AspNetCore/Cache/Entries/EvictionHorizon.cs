@@ -3,10 +3,10 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Caching;
 
 /// <summary>
-/// A time cutoff for the distributed cache. Changes up to it were evicted before every instance had them, so an
-/// instance that missed them must neither serve nor forward older entries, which may be stale.
+/// The time up to which the distributed cache has evicted a set of changes. An instance that missed those changes can
+/// no longer fetch them. So it must neither serve nor forward older entries, which the changes may have replaced.
 /// </summary>
-/// <param name="ChangedAt">When the youngest of the changes was made.</param>
+/// <param name="ChangedAt">When the newest of the changes was made, as an uptime of this instance.</param>
 /// <param name="Stamp">The highest <see cref="EntryVersion.Stamp"/> of the changes; 0 if it is unknown.</param>
 internal readonly record struct EvictionHorizon(TimeSpan ChangedAt, long Stamp)
 {

@@ -6,7 +6,7 @@ namespace NodeGroups.Caching;
 /// A list of the distributed cache's entries, sorted by arrival (log position), or by time of change and then arrival.
 /// It is stored in short segments, so that inserts and removals stay fast in a large cache.
 /// </summary>
-/// <param name="isByAge">Whether <see cref="CacheEntry.ChangedAt"/> counts. If not, only the position does.</param>
+/// <param name="isByAge">Whether to sort by <see cref="CacheEntry.ChangedAt"/> first, or only by position.</param>
 internal sealed class SortedEntries(bool isByAge)
 {
     private const int SegmentLength = 128;

@@ -9,7 +9,8 @@ namespace NodeGroups.Caching;
 /// <param name="copy">This instance's copy.</param>
 /// <param name="roster">The other instances.</param>
 /// <param name="since">When the hand-over started.</param>
-/// <param name="isSuccessor">Selects the possible successors; null for all that are not shutting down.</param>
+/// <param name="isSuccessor">Selects the possible successors. If null, any instance that is not shutting down
+/// qualifies.</param>
 internal sealed class CacheHandOver(
     CacheCopy copy, PeerRoster roster, TimeSpan since, Func<NodeId, bool>? isSuccessor = null)
 {

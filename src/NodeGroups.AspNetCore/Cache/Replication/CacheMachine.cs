@@ -5,8 +5,8 @@ namespace NodeGroups.Caching;
 /// <summary>The replication protocol of the distributed cache, as a state machine. It has no lock, task or clock: each
 /// input is given the uptime, and inputs run one at a time.</summary>
 /// <remarks>
-/// Reads are local, but must not be stale. So each instance fetches the changes of every peer by long polling (a
-/// <em>pull</em>), and the response (a <em>page</em>) normally grants it a <em>lease</em>: the promise that, for a
+/// Reads are local, but must not be stale. So each instance fetches the changes of every peer by long polling. The
+/// request is a <em>pull</em>, and the response is a <em>page</em>. A page normally grants a <em>lease</em>: for a
 /// short time, the peer's writes return only after the lease holder has acknowledged them.
 /// <c>docs/internals/distributed-cache.md</c> has the invariant and the transitions. This file handles callers and
 /// ticks, and the other parts send and serve pulls.

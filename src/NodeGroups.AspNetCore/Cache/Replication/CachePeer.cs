@@ -31,7 +31,7 @@ internal sealed class CachePeer(Peer node, CacheCopy copy, int pageBytes, ICache
     /// <summary>Gets whether the peer's last page reported this instance as slow.</summary>
     public bool FindsThisSlow { get; private set; }
 
-    /// <summary>Gets whether the last pull has found the peer's port closed.</summary>
+    /// <summary>Gets whether the last pull has found the peer's port closed, or a new node at its address.</summary>
     public bool HasEnded { get; private set; }
 
     /// <summary>Gets when the peer last responded or pulled.</summary>

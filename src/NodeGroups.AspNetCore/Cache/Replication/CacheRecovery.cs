@@ -1,8 +1,8 @@
 namespace NodeGroups.Caching;
 
 /// <summary>
-/// Tracks the phase after startup or a process pause in which this instance's distributed cache looks for the other
-/// instances, and serves nothing until it has their changes or stops waiting for them.
+/// Tracks the recovery of this instance's distributed cache after startup or a process pause. The cache looks for the
+/// other instances, and serves nothing until it has their changes or stops waiting for them.
 /// </summary>
 /// <remarks>
 /// The membership view may be incomplete, so the cache also waits for instances that peers name in their responses.

@@ -4,7 +4,7 @@ namespace NodeGroups.Caching;
 /// <param name="Entries">The entries with a value.</param>
 /// <param name="Bytes">The memory of entries and tombstones.</param>
 /// <param name="Evictions">The values that were evicted so far.</param>
-/// <param name="Writers">The present and former instances whose changes are counted.</param>
+/// <param name="Writers">The number of present and former instances whose changes this copy tracks.</param>
 /// <param name="IsServing">Whether reads need not wait.</param>
 internal readonly record struct CacheStatistics(int Entries, long Bytes, long Evictions, int Writers, bool IsServing)
 {

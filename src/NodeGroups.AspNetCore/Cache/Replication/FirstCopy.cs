@@ -10,7 +10,7 @@ namespace NodeGroups.Caching;
 /// <param name="log">The source's log.</param>
 /// <param name="page">The page to fill.</param>
 /// <param name="pull">The request, which has a <see cref="Pull.CopyCursor"/>.</param>
-/// <param name="isKnown">Tells whether the new instance already has an entry.</param>
+/// <param name="isKnown">Returns whether the new instance already has a given entry.</param>
 internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<CacheEntry, bool> isKnown)
 {
     private CopyCursor _cursor =
@@ -71,10 +71,12 @@ internal sealed class FirstCopy(EntryLog log, PageBuilder page, Pull pull, Func<
 
 /// <summary>The continuation token of a new instance's initial copy of the cache (<see cref="FirstCopy"/>). The new
 /// instance only echoes it. The default value starts a copy.</summary>
-/// <param name="Start">The end of the source's log when the copy started.</param>
-/// <param name="Forward">The position that the forward pass has reached.</param>
-/// <param name="ChangedAt">The time of the last entry of the backward pass, as an uptime of the source.</param>
+/// <param name="Start">Where the log of the source, which sends the copy, ended when the copy started.</param>
+/// <param name="Forward">The log position that the first (forward) pass has reached.</param>
+/// <param name="ChangedAt">When the last entry of the second (backward) pass was changed, as an uptime of the
+/// source.</param>
 /// <param name="Backward">The position of that entry.</param>
-/// <param name="SplitPosition">The position of the entry at which the last page ended, and to which the pull's offset belongs.</param>
+/// <param name="SplitPosition">The position of the entry that did not fit into the last response.
+/// <see cref="Pull.Offset"/> refers to its value.</param>
 internal readonly record struct CopyCursor(
     long Start, long Forward, TimeSpan ChangedAt, long Backward, long SplitPosition);

@@ -7,7 +7,8 @@ namespace NodeGroups.Caching;
 /// instance has them. Without a valid lease, <see cref="PeerRelevance"/> decides what local callers wait for.
 /// </summary>
 /// <param name="host">Tells whether this process lags.</param>
-/// <param name="metAt">When the peer was met. From then on, its writes wait as if it had granted a lease.</param>
+/// <param name="metAt">When the peer was met. For one lease duration from then, its writes wait as if it had granted a
+/// lease.</param>
 internal sealed class HeldLease(ICacheHost host, TimeSpan metAt)
 {
     private readonly TimeSpan _metAt = metAt;

@@ -25,5 +25,6 @@ internal sealed record OpenPull(CachePeer Peer, Pull Request, long Number, TimeS
 /// <summary>The result of a request for a peer's changes to the distributed cache: a response or a failure.</summary>
 /// <param name="Page">The response; null if there is none, or it is unreadable.</param>
 /// <param name="Result">The result of the call.</param>
-/// <param name="IsPortClosed">Whether no process listens at the peer's address.</param>
+/// <param name="IsPortClosed">Whether the peer's process has ended: its port is closed, or a new node has its
+/// address.</param>
 internal readonly record struct PullOutcome(Page? Page, CallResult Result, bool IsPortClosed = false);

@@ -9,7 +9,7 @@ namespace NodeGroups.Caching;
 /// pages do not help a distant or slow peer. So a slow page is followed by a tiny probe page, and only the difference
 /// counts: if they take 600 ms and 100 ms, the transfer took 500 ms.
 /// </remarks>
-/// <param name="maxBytes">The size on a fast link.</param>
+/// <param name="maxBytes">The largest size of a page, which a fast link reaches.</param>
 internal sealed class PageSizeController(int maxBytes)
 {
     private const int ProbeBytes = 1 << 10;

@@ -5,11 +5,11 @@ namespace NodeGroups.Caching;
 /// <summary>The long-polling request by which an instance of the distributed cache fetches a peer's changes. It also
 /// acknowledges the changes received so far.</summary>
 /// <param name="Cursor">The position in the responder's log up to which the requester needs nothing.</param>
-/// <param name="Offset">The bytes already received of the value at the next position.</param>
-/// <param name="IsInStep">Whether the last response reached the end of that log, and still counts. If not, both sides
-/// list their progress for all writing instances, and the response is immediate.</param>
+/// <param name="Offset">How many bytes have arrived of a value that is split across responses; 0 for none.</param>
+/// <param name="IsInStep">Whether the requester was up to date after the last response, and needs no full comparison.
+/// If false, both sides list their progress for all writers, and the response is immediate.</param>
 /// <param name="IsLeaving">Whether the requester is shutting down.</param>
-/// <param name="Known">The requester's progress for each writer.</param>
+/// <param name="Known">How many changes of each writing instance the requester has.</param>
 internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeaving, IReadOnlyList<WriterProgress> Known)
 {
     /// <summary>Gets whether the requester agrees to serve without a lease. Version 0.1.1752 cannot.</summary>
@@ -26,10 +26,10 @@ internal sealed record Pull(long Cursor, int Offset, bool IsInStep, bool IsLeavi
 /// One element of the distributed cache's version vector: how many of one writing instance's changes another instance
 /// has.
 /// </summary>
-/// <param name="Writer">The writer.</param>
-/// <param name="Number">The number up to which the instance has them.</param>
-/// <param name="HasLease">In a request (<see cref="Pull"/>), whether the requester will get further changes from the
-/// writer itself.</param>
+/// <param name="Writer">The instance that made the changes.</param>
+/// <param name="Number">The sequence number up to which the other instance has them.</param>
+/// <param name="HasLease">In a request (<see cref="Pull"/>), whether the requester holds the writer's lease. It then
+/// gets that writer's changes directly, so the responder need not forward them.</param>
 internal readonly record struct WriterProgress(NodeId Writer, long Number, bool HasLease = false);
 
 /// <summary>A batch of changes of the distributed cache, sent in response to a <see cref="Pull"/>.</summary>
@@ -89,8 +89,8 @@ internal sealed record Page(IReadOnlyList<EntryPart> Parts, long Cursor, bool Is
 }
 
 /// <summary>
-/// The wire form of <see cref="EvictedChanges"/>: the highest sequence number and the time of the newest change, among
-/// the changes of one writer that the replying instance has evicted from the distributed cache.
+/// The wire form of <see cref="EvictedChanges"/>. It tells a requester up to which sequence number and time the
+/// responder has evicted one writer's changes from the distributed cache.
 /// </summary>
 internal readonly record struct EvictedPart(NodeId Writer, long Number, TimeSpan Age, long Stamp)
 {

@@ -7,9 +7,10 @@ namespace NodeGroups.Caching;
 /// <summary>Manages the files in which the last instance saves the distributed cache: the entries, and an empty
 /// <em>seal</em> file without which they are invalid.</summary>
 /// <remarks>
-/// Saved entries are stale once another instance has run. The seal is written before the cache closes, and every
-/// startup deletes both files, so even a startup during the save invalidates the entries. Both look like outdated files
-/// of the seeds folder, so that versions up to 0.1.2338 delete them too.
+/// Saved entries are stale once another instance has run, so every startup deletes both files. An instance can also
+/// start while the entries are still being written. The seal is therefore written first, before the cache closes, so
+/// that this startup deletes it. Versions up to 0.1.2338 do not know the files, but delete them too, because both look
+/// like outdated files of the seeds folder.
 /// </remarks>
 internal sealed class SavedFiles
 {

@@ -8,8 +8,7 @@ namespace NodeGroups.Simulation.Spread;
 /// nodes are dead.
 /// </summary>
 /// <remarks>
-/// Dead nodes start as informed, so that pushing needs no check for them. <see cref="Order"/> has a spare element,
-/// because <see cref="Inform"/> avoids a branch by always writing and only then deciding whether to count.
+/// Dead nodes are marked as having the rumor (informed) from the start, so that pushing needs no check for them.
 /// </remarks>
 internal sealed class RoundState(int nodes, int live)
 {
@@ -22,7 +21,8 @@ internal sealed class RoundState(int nodes, int live)
 
     public bool IsComplete => Count == Live;
 
-    /// <summary>Gets the informed nodes in the order in which they were informed.</summary>
+    /// <summary>Gets the informed nodes in the order in which they were informed. There is a spare element, because
+    /// <see cref="Inform"/> avoids a branch by always writing and only then deciding whether to count.</summary>
     public uint[] Order { get; } = new uint[nodes + 1];
 
     /// <summary>Gets one bit for each node: informed, or dead.</summary>
