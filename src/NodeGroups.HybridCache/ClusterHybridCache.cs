@@ -4,8 +4,8 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace NodeGroups.Caching;
 
 /// <summary>Decorates the application's HybridCache: it publishes sets and removals as invalidations, and applies those
-/// of other instances. Storing a factory's result publishes nothing. <see cref="ContextOverload"/> derives from this
-/// class.</summary>
+/// of other instances. Storing a factory's result publishes nothing. <see cref="ContextOverload"/> generates a
+/// subclass at run time.</summary>
 internal class ClusterHybridCache : HybridCache, ILocalCache, IDisposable
 {
     /// <summary>The load whose factory result the base class is about to pass to <see cref="SetAsync"/>.</summary>

@@ -11,7 +11,7 @@ namespace NodeGroups.Gossip;
 /// after the last, to which every running member replies with a <see cref="GossipChunkDigest"/>. A parent that does not
 /// reply is replaced for two seconds. If many peers are silent at once, the network or this node is probably slow, so
 /// the trees stay unchanged unless the origin is responsive. A parent that the membership protocol considers slow can
-/// be replaced without a query.
+/// be replaced without a query. The origin is never replaced.
 /// </remarks>
 internal sealed class SilentParents(
     ITransferGroup group,

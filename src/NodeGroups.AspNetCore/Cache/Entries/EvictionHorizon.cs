@@ -3,8 +3,9 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Caching;
 
 /// <summary>
-/// The time up to which the distributed cache has evicted a set of changes. An instance that missed those changes can
-/// no longer fetch them. So it must neither serve nor forward older entries, which the changes may have replaced.
+/// The time of the newest write among some entries that the distributed cache has evicted. An instance that missed
+/// those writes cannot fetch them any more. So it must neither serve nor forward its older entries, which the writes
+/// may have replaced.
 /// </summary>
 /// <param name="ChangedAt">When the newest of the changes was made, as an uptime of this instance.</param>
 /// <param name="Stamp">The highest <see cref="EntryVersion.Stamp"/> of the changes; 0 if it is unknown.</param>

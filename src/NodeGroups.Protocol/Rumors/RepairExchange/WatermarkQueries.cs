@@ -2,15 +2,15 @@ using NodeGroups.Protocol;
 
 namespace NodeGroups.Gossip;
 
-/// <summary>Requests from other members how far each origin has published (its low watermark) when this node joins a
-/// group, so that rumors from before the join (history) are not reported as lost.</summary>
+/// <summary>When this node joins a group, queries other members for the rumors that they have seen from each origin.
+/// Those rumors are <em>history</em>, and are not reported as lost if this node never gets them.</summary>
 /// <remarks>
 /// <para>An origin's <em>start</em> is its first sequence number whose loss this node reports. Until the query is
 /// complete, an origin starts at the first number that this node sees. Afterwards, a member that no reply has named
 /// starts at 1.</para>
-/// <para>One reply from a member that knows all starts completes the query. A new group has no such member, so replies
-/// from all members also suffice. After three attempts, it is enough that the members queried last have replied. Nodes
-/// of 0.1.1067 or older never reply.</para>
+/// <para>Usually, one reply from a member whose own query is complete completes this query. In a new group or during a
+/// merge, all members must reply. After three attempts, it is enough that the members queried last have replied. A
+/// suspect member can also end the query early. Nodes of 0.1.1067 or older never reply.</para>
 /// <para>The query is repeated when two clusters merge. A merge is assumed if at least two members, and a quarter of
 /// all, are new within a short time. A merge with a much smaller cluster is not detected, so its history counts as
 /// lost. Even a new group can merge, because nodes that start together often find each other before they find the

@@ -13,11 +13,11 @@ namespace NodeGroups.Gossip;
 /// makes that link eager again (a graft).</para>
 /// <para>The copies of one rumor break a cycle at one link. Concurrent rumors would break it at several links and
 /// disconnect a part of the tree. So, unlike in the paper, only a sample of the rumors changes links while many are in
-/// flight, and all nodes select the same sample.</para>
-/// <para>The tree can still become disconnected. So any missing rumor can cause a graft, but only one at a time: a
-/// superfluous eager link costs a few payloads, whereas a missing link delays all rumors. The first copy of a selected
-/// rumor can also arrive on a lazy link, if it was sent before the prune. The node then grafts that link, so that all
-/// links that the last selected rumor used are eager.</para>
+/// flight. Nodes that measure the same rate select the same sample.</para>
+/// <para>The tree can still become disconnected. So rumors outside the sample can also cause a graft, at a limited
+/// rate: a superfluous eager link costs a few payloads, whereas a missing link delays all rumors. The first copy of a
+/// selected rumor can also arrive on a lazy link, if it was sent before the prune. The node then grafts that link, so
+/// that all links that the last selected rumor used are eager.</para>
 /// <para>Bit 0 of a member's state is set if the link is lazy.</para>
 /// </remarks>
 internal sealed class PlumtreeStrategy(PlumtreeOptions options) : IRunAware

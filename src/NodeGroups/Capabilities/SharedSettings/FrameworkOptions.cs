@@ -4,12 +4,12 @@ using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Values;
 
-/// <summary>Shared configuration replaces the registered <see cref="IOptions{T}"/> implementation. This class gives the
-/// original implementation to the code in .NET that depends on it.</summary>
+/// <summary>Gives .NET's own code the original implementation of <see cref="IOptions{T}"/>, instead of the replacement
+/// that shared configuration registers.</summary>
 /// <remarks>
 /// <para>From .NET 11, <c>ValidateOnStart</c> stores options that have an asynchronous validator in .NET's own
 /// implementation, and fails with any other. .NET resolves that implementation while it configures its own options
-/// types. So this class acts as the service provider for those types, and returns the original.</para>
+/// types. So this class acts as the service provider for .NET's types, and returns the original.</para>
 /// <para>Registering the original per options type would not work, because the application can add types after
 /// <c>AddSharedConfiguration</c>.</para>
 /// </remarks>
