@@ -304,8 +304,8 @@ internal sealed class SampleTests
     [TestCase("The fan-out is given twice, by --fanout and in --strategy.", "--strategy=push(fanout=3)", "--fanout=2")]
     [TestCase("The fan-out is given twice, by --fanout and in --strategy.", "--fanout=2", "--strategy=tree(fanout=4)")]
     [TestCase(
-        "--strategy: 'push(fan=3)' is not a valid built-in gossip strategy, such as push or push(fanout=3). "
-            + "The parameters and their defaults are push(fanout=N). Times are in milliseconds.",
+        "--strategy: 'push(fan=3)' is not a valid built-in gossip strategy. Use a string such as push or "
+            + "push(fanout=3). The parameters and their defaults are push(fanout=N). Times are in milliseconds.",
         "--strategy=push(fan=3)")]
     public async Task Bad_option_should_be_refused(string problem, params string[] options)
     {
