@@ -100,7 +100,7 @@ internal sealed class SpawnFailureTests
             new RecordingLauncher([], NodeLaunchers.InProcess(), WithAnotherAnswer));
         SpawnFailedException failure = await FailAsync(fixture, parent, SpawnFixture.Child());
         Assert.That(failure.Failure, Is.EqualTo(SpawnFailure.NotVerified));
-        Assert.That(failure.Message, Does.Contain("wrong proof"));
+        Assert.That(failure.Message, Does.Contain("is not the child that was started"));
 
         static string WithAnotherAnswer(string line) =>
             ChildStartFormat.Instance.FromLine(line.TrimEnd('\n')) is { Proof: { } proof }
