@@ -143,7 +143,8 @@ internal static partial class NodeLog
 
     /// <remarks>A source of seed nodes is, for example, a seeds file or a seeds folder. The node logs this again only
     /// when the problem changes. If a custom source keeps throwing the same exception, the node logs it every ten
-    /// minutes, and log event 1014 reports how often it was suppressed.</remarks>
+    /// minutes, and log event 1014 reports how often it was suppressed. If a source throws only after its timeout, log
+    /// event 1035 has the exception.</remarks>
     [LoggerMessage(1033, LogLevel.Warning, "Could not get seed nodes from {Source}. The node will retry. {Problem}")]
     public static partial void NoSeedsFound(ILogger logger, string source, string problem, Exception? exception);
 
@@ -151,6 +152,9 @@ internal static partial class NodeLog
         "The configuration has no section {Missing}, so the node will use only the options that are set in code. Did "
         + "you mean {Similar}?")]
     public static partial void SectionMissing(ILogger logger, string missing, string similar);
+
+    [LoggerMessage(1035, LogLevel.Information, "The seed source {Source} threw an exception after it had timed out.")]
+    public static partial void SeedSourceFailedLate(ILogger logger, string source, Exception exception);
 
     [LoggerMessage(1061, LogLevel.Warning,
         "Configure<NodeOptions> and PostConfigure<NodeOptions> have no effect on the node. Pass the callback or the "

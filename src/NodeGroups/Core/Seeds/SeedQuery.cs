@@ -18,8 +18,8 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     private readonly bool _isCustom = source is not (SeedFile or SeedFolderEntry);
     private readonly Lock _lock = new();
 
-    /// <summary>The description of the last logged exception, and the limit for its repetitions.</summary>
-    private (string Problem, RateLimitedLog Limit)? _lastFailure;
+    /// <summary>The last logged exception, and the limit for its repetitions.</summary>
+    private (Failure Kind, RateLimitedLog Limit)? _lastFailure;
     private int _running;
 
     /// <summary>Gets the last valid, non-empty result.</summary>
@@ -76,7 +76,7 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
 
         if (failure is not null && _isCustom)
         {
-            LogFailure(failure);
+            LogFailure(failure, isLate: false);
         }
         else if (problem is not null && problem != Problem)
         {
@@ -136,29 +136,56 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
         {
             if (_isCustom && !ExceptionKinds.IsCancellation(exception))
             {
-                LogFailure(exception);
+                LogFailure(exception, isLate: true);
             }
         }
     }
 
     /// <summary>Logs a new kind of exception immediately, and its repetitions at a limited rate.</summary>
-    private void LogFailure(Exception exception)
+    private void LogFailure(Exception exception, bool isLate)
     {
-        string problem = ExceptionText.Describe(exception);
+        Failure kind = new(ExceptionText.Describe(exception), isLate);
         lock (_lock)
         {
-            if (_lastFailure is not { } last || last.Problem != problem)
+            if (_lastFailure is not { } last || last.Kind != kind)
             {
                 _lastFailure?.Limit.Flush();
-                _lastFailure = (problem, new RateLimitedLog(time, LogSuppressed, limit: 1, s_repeatedLogInterval));
+                RateLimitedLog limit = new(time, count => LogSuppressed(kind, count), limit: 1, s_repeatedLogInterval);
+                _lastFailure = (kind, limit);
             }
 
-            if (_lastFailure.Value.Limit.TryAcquire())
+            if (!_lastFailure.Value.Limit.TryAcquire())
             {
-                NodeLog.NoSeedsFound(logger, Name, problem, exception);
+                return;
+            }
+
+            if (isLate)
+            {
+                NodeLog.SeedSourceFailedLate(logger, Name, exception);
+            }
+            else
+            {
+                NodeLog.NoSeedsFound(logger, Name, kind.Problem, exception);
             }
         }
     }
 
-    private void LogSuppressed(long count) => NodeLog.NoticesLeftOut(logger, count, $"the seed source {Name}");
+    private void LogSuppressed(Failure kind, long count)
+    {
+        string subject = $"the seed source {Name}";
+        if (kind.IsLate)
+        {
+            NodeLog.RoutineNoticesLeftOut(logger, count, subject);
+        }
+        else
+        {
+            NodeLog.NoticesLeftOut(logger, count, subject);
+        }
+    }
+
+    /// <summary>A kind of exception of the source.</summary>
+    /// <param name="Problem">The exception's type and message.</param>
+    /// <param name="IsLate">Whether it followed the timeout. It then needs no warning, because the timeout has
+    /// one.</param>
+    private readonly record struct Failure(string Problem, bool IsLate);
 }

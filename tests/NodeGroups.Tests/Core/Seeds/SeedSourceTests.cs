@@ -99,22 +99,30 @@ internal sealed class SeedSourceTests
     }
 
     [Test]
-    public async Task Exception_of_a_source_should_be_logged_after_its_timeout()
+    public async Task Exceptions_of_a_source_after_its_timeout_should_be_logged_without_further_warnings()
     {
         IOException failure = new();
-        FakeTimeProvider time = new();
+        TimeSpan flushDelay = TimeSpan.FromMinutes(20);
+        WaitingTimes time = new();
         Channel<string> lines = Channel.CreateUnbounded<string>();
         using FakeLoggers logs = new(line => lines.Writer.TryWrite(line));
         TaskCompletionSource<IReadOnlyList<NodeAddress>> answer = new();
         SeedQuery query = new(new Source(_ => new(answer.Task)), time, logs.CreateLogger("test"));
-        Task running = query.RunAsync(CancellationToken.None);
-        time.Advance(TimeSpan.FromSeconds(5));
-        await running;
+        for (int i = 0; i < 2; i++)
+        {
+            Task running = query.RunAsync(CancellationToken.None);
+            time.Advance(TimeSpan.FromSeconds(5));
+            await running;
+        }
 
         answer.SetException(failure);
 
         await lines.Reader.ReadAllAsync().Take(2).CountAsync().AsTask().OrTimeoutAsync();
+        await time.Waits.ReadAllAsync().ContainsAsync(flushDelay).AsTask().OrTimeoutAsync();
         Assert.That(logs.Lines.LatestRecord.Exception, Is.SameAs(failure));
+        time.Advance(flushDelay);
+        Assert.That(logs.Lines.LatestRecord.Message, Does.StartWith("Suppressed 1 similar"));
+        Assert.That(logs.Warnings, Has.Exactly(1).Items.And.All.Contains("did not respond"));
     }
 
     [Test]
