@@ -38,7 +38,8 @@ internal sealed class SessionWorkload(IServiceProvider services, IDistributedCac
             // The rule knows that the write may still take effect.
         }
 
-        // After a cut the later date wins, which a wrong clock decides. See "Clocks differ" in distributed-cache.md.
+        // After a cut the later date wins, which a wrong clock decides. See "A partition" in
+        // reference/distributed-cache.md.
         if (Ward.HadCutSince(start) || (Ward.HadWrongClocks && Shop.Ready.Exists(one => Ward.IsCutOff(one.Node.Id))))
         {
             Rule.Excuse();
