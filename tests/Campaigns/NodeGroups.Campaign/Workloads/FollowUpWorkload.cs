@@ -116,7 +116,7 @@ internal sealed class FollowUpWorkload(IServiceProvider services, IHostApplicati
 
     private void CheckOutcome(Member called, CallError? error, TimeSpan placed)
     {
-        // See "What a handler can rely on" in calls.md.
+        // See "Guarantees" in calls.md.
         bool wasStarting = error is { Reason: CallResult.Busy } && placed <= Starts.GetValueOrDefault(called.Id, TimeSpan.MaxValue);
         if (error is not null && !wasStarting && !Ward.HadTrouble)
         {

@@ -9,7 +9,8 @@ internal sealed class RateLimitWorkload(IServiceProvider services) : Workload(se
 {
     private const int Limit = 5;
 
-    /// <summary>After this time an instance decides alone, as web-farm.md says. A key that moves needs several round trips.</summary>
+    /// <summary>After this time, an instance decides alone. See "When something fails" in rate-limits.md. A key that
+    /// moves needs several round trips.</summary>
     private static readonly TimeSpan s_ownerTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly IServiceProvider _services = services;
