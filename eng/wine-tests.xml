@@ -12,6 +12,9 @@
     <not><method>Frame_that_bypasses_tcp_should_be_dropped_unless_insecure_peers_are_allowed</method></not>
     <not><method>Handler_should_see_the_name_in_the_certificate_of_its_caller</method></not>
     <not><method>Key_should_admit_only_nodes_that_have_it</method></not>
+    <not><method>Key_only_in_the_environment_should_admit_only_nodes_that_have_it</method></not>
+    <not><name>Node_that_allows_or_chooses_plain_text_should_meet_plain_nodes(False)</name></not>
+    <not><method>Rejection_between_a_wrapper_and_a_plain_node_should_name_the_upgrade_step</method></not>
     <not><method>Refusals_should_name_a_place_for_the_key_that_works_with_a_wrapper</method></not>
     <not><method>Secured_node_should_answer_only_with_its_key</method></not>
     <not><method>Command_should_reach_the_node_whose_variables_it_has</method></not>
