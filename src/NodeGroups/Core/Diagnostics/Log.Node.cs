@@ -142,9 +142,9 @@ internal static partial class NodeLog
     public static partial void AwaitsMembers(ILogger logger, int minimum);
 
     /// <remarks>A source of seed nodes is, for example, a seeds file or a seeds folder. The node logs this again only
-    /// when the problem changes. If a custom source keeps throwing the same exception, the node logs it every ten
-    /// minutes, and log event 1014 reports how often it was suppressed. If a source throws only after its timeout, log
-    /// event 1035 has the exception.</remarks>
+    /// when the problem changes. If a custom source keeps throwing the same exception, log event 1041 counts the
+    /// repetitions. If it recovers in between, the node warns at most every ten minutes. If it throws only after its
+    /// timeout, log event 1035 has the exception.</remarks>
     [LoggerMessage(1033, LogLevel.Warning, "Could not get seed nodes from {Source}. The node will retry. {Problem}")]
     public static partial void NoSeedsFound(ILogger logger, string source, string problem, Exception? exception);
 

@@ -18,8 +18,12 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
     private readonly bool _isCustom = source is not (SeedFile or SeedFolderEntry);
     private readonly Lock _lock = new();
 
-    /// <summary>The last logged exception, and the limit for its repetitions.</summary>
-    private (Failure Kind, RateLimitedLog Limit)? _lastFailure;
+    /// <summary>The description of the last exception, and the limit for its repetitions.</summary>
+    private (string Problem, RateLimitedLog Limit)? _lastFailure;
+
+    /// <summary>The description of the exception that was logged as a warning; null once a call ends without an
+    /// exception.</summary>
+    private string? _loggedProblem;
     private int _running;
 
     /// <summary>Gets the last valid, non-empty result.</summary>
@@ -76,11 +80,16 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
 
         if (failure is not null && _isCustom)
         {
-            LogFailure(failure, isLate: false);
+            LogFailure(failure, problem!);
         }
         else if (problem is not null && problem != Problem)
         {
             NodeLog.NoSeedsFound(logger, Name, problem, exception: null);
+        }
+
+        if (failure is null)
+        {
+            _loggedProblem = null;
         }
 
         Problem = problem;
@@ -134,58 +143,45 @@ internal sealed class SeedQuery(ISeedSource source, TimeProvider time, ILogger l
         }
         catch (Exception exception)
         {
-            if (_isCustom && !ExceptionKinds.IsCancellation(exception))
-            {
-                LogFailure(exception, isLate: true);
-            }
-        }
-    }
-
-    /// <summary>Logs a new kind of exception immediately, and its repetitions at a limited rate.</summary>
-    private void LogFailure(Exception exception, bool isLate)
-    {
-        Failure kind = new(ExceptionText.Describe(exception), isLate);
-        lock (_lock)
-        {
-            if (_lastFailure is not { } last || last.Kind != kind)
-            {
-                _lastFailure?.Limit.Flush();
-                RateLimitedLog limit = new(time, count => LogSuppressed(kind, count), limit: 1, s_repeatedLogInterval);
-                _lastFailure = (kind, limit);
-            }
-
-            if (!_lastFailure.Value.Limit.TryAcquire())
-            {
-                return;
-            }
-
-            if (isLate)
+            // The timeout has caused a warning already.
+            bool isFailure = _isCustom && !ExceptionKinds.IsCancellation(exception);
+            if (isFailure && GetLimit(ExceptionText.Describe(exception)).TryAcquire())
             {
                 NodeLog.SeedSourceFailedLate(logger, Name, exception);
             }
-            else
-            {
-                NodeLog.NoSeedsFound(logger, Name, kind.Problem, exception);
-            }
         }
     }
 
-    private void LogSuppressed(Failure kind, long count)
+    /// <summary>Warns once while the source keeps throwing the same exception, and counts the repetitions.</summary>
+    private void LogFailure(Exception exception, string problem)
     {
-        string subject = $"the seed source {Name}";
-        if (kind.IsLate)
+        RateLimitedLog limit = GetLimit(problem);
+        if (problem == _loggedProblem)
         {
-            NodeLog.RoutineNoticesLeftOut(logger, count, subject);
+            limit.CountSuppressed();
         }
-        else
+        else if (limit.TryAcquire())
         {
-            NodeLog.NoticesLeftOut(logger, count, subject);
+            NodeLog.NoSeedsFound(logger, Name, problem, exception);
+            _loggedProblem = problem;
         }
     }
 
-    /// <summary>A kind of exception of the source.</summary>
-    /// <param name="Problem">The exception's type and message.</param>
-    /// <param name="IsLate">Whether it followed the timeout. It then needs no warning, because the timeout has
-    /// one.</param>
-    private readonly record struct Failure(string Problem, bool IsLate);
+    /// <summary>Returns the log limit for an exception. A different exception than the last gets a new limit, so it is
+    /// logged immediately.</summary>
+    private RateLimitedLog GetLimit(string problem)
+    {
+        lock (_lock)
+        {
+            if (_lastFailure is not { } last || last.Problem != problem)
+            {
+                _lastFailure?.Limit.Flush();
+                _lastFailure = (problem, new RateLimitedLog(time, LogSuppressed, limit: 1, s_repeatedLogInterval));
+            }
+
+            return _lastFailure.Value.Limit;
+        }
+    }
+
+    private void LogSuppressed(long count) => NodeLog.RoutineNoticesLeftOut(logger, count, $"the seed source {Name}");
 }

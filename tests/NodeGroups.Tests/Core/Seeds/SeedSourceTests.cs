@@ -7,8 +7,8 @@ namespace NodeGroups.Tests;
 /// <summary>Sources of seed nodes that work, and such that do not.</summary>
 internal sealed class SeedSourceTests
 {
-    private const int Suppressed = 1014;
     private const int NoSeedsFound = 1033;
+    private const int Suppressed = 1041;
 
     [Test]
     public async Task Node_should_join_through_an_address_that_a_source_finds_at_its_second_attempt()
@@ -96,6 +96,29 @@ internal sealed class SeedSourceTests
         time.Advance(TimeSpan.FromMinutes(20));
         Assert.That((await log.FirstAsync(NoSeedsFound)).Exception, Is.SameAs(failure));
         Assert.That((await log.FirstAsync(Suppressed)).Message, Does.StartWith("Suppressed 3 similar messages"));
+    }
+
+    /// <param name="outcomes">One character for each minute: whether the source throws (x) or answers (.).</param>
+    /// <param name="warnings">The expected number of warnings.</param>
+    [TestCase("xxxxxxxxxxxxxxxxxxxxxxxxx", 1)]
+    [TestCase("x..............x", 2)]
+    [TestCase("x.x.x.x.x.x.x.x.x.x.x.x.x", 3)]
+    [TestCase("x.xxxxxxxxxxxxxxxxxxxxxxx", 2)]
+    public async Task Source_that_throws_should_cause_one_warning_for_each_outage(string outcomes, int warnings)
+    {
+        FakeTimeProvider time = new();
+        using FakeLoggers logs = new();
+        Queue<char> next = new(outcomes);
+        Source source = new(_ => next.Dequeue() == 'x' ? throw new IOException() : new([new("10.0.0.5", 7400)]));
+        SeedQuery query = new(source, time, logs.CreateLogger("test"));
+
+        while (next.Count > 0)
+        {
+            await query.RunAsync(CancellationToken.None);
+            time.Advance(TimeSpan.FromMinutes(1));
+        }
+
+        Assert.That(logs.Warnings.Count(), Is.EqualTo(warnings));
     }
 
     [Test]
