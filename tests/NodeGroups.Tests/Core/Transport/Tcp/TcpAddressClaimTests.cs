@@ -127,10 +127,12 @@ public sealed class TcpAddressClaimTests
         Node former = await StartAsync(0, seed.Address);
         await seed.All.WaitForMembersAsync(2).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
         former.Abort();
+
+        // Under Wine, the port stays in use until the pending operations of its sockets have ended.
+        await former.DisposeAsync();
         await using Node fresh = await StartAsync(former.Address.Port, seed.Address);
         await seed.All.WaitForViewAsync(view => view.Contains(fresh.Id) && !view.Contains(former.Id))
             .AsTask().WaitAsync(TimeSpan.FromSeconds(30));
-        await former.DisposeAsync();
 
         ValueTask<Node> StartAsync(int port, params NodeAddress[] seeds) => Node.StartAsync(new NodeOptions
         {
