@@ -58,7 +58,8 @@ internal static class FullCommand
         }
 
         problems.AddRange(site.Losses);
-        problems.AddRange(farm.Instances.Where(static one => one.HasCrashed).Select(static one => $"{one.Name} has crashed."));
+        problems.AddRange(
+            farm.Instances.Where(static one => one.HasCrashed).Select(static one => one.DescribeCrash()));
         if (arguments.GetValue(s_out) is { } folder)
         {
             Directory.CreateDirectory(folder);

@@ -125,9 +125,14 @@ internal static class MemoryCommand
 
     private static string? FindProblem(RecipeInstance instance, MemoryCase load, bool hadRoom)
     {
-        if (instance.HasCrashed || (CountLines(nameof(OutOfMemoryException)) > 0 && !hadRoom))
+        if (instance.HasCrashed)
         {
-            return $"{instance.Name} has crashed or run out of memory.";
+            return instance.DescribeCrash();
+        }
+
+        if (CountLines(nameof(OutOfMemoryException)) > 0 && !hadRoom)
+        {
+            return $"{instance.Name} has run out of memory.";
         }
 
         if (load.FillsCache && CountLines("[1960]") == 0)

@@ -59,6 +59,10 @@ internal sealed class RecipeInstance : IAsyncDisposable
     /// <summary>Gets whether its process has ended by itself.</summary>
     public bool HasCrashed => EndedAt is null && _program.Process.HasExited;
 
+    /// <summary>Returns a sentence about its crash. A fault of the runtime logs nothing, and shows only in the exit
+    /// code.</summary>
+    public string DescribeCrash() => $"{Name} has crashed with exit code {_program.Process.ExitCode}.";
+
     /// <exception cref="RecipeFailedException">It has ended before.</exception>
     public async Task WaitUntilStartedAsync(CancellationToken cancellationToken)
     {

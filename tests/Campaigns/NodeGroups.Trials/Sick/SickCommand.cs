@@ -71,7 +71,7 @@ internal static class SickCommand
             problems.Add($"The trial ended early: {exception.Message}");
         }
 
-        problems.AddRange(ours.Instances.Where(one => one.HasCrashed).Select(one => $"{one.Name} has crashed."));
+        problems.AddRange(ours.Instances.Where(one => one.HasCrashed).Select(one => one.DescribeCrash()));
         if (arguments.GetValue(s_out) is { } folder)
         {
             Directory.CreateDirectory(folder);
