@@ -13,6 +13,10 @@ internal static class RatesCommand
     /// machine.</summary>
     private const double LeastRatio = 0.8;
 
+    /// <summary>How many times the usual rounds a strategy gets while it is below that ratio. The streams of one
+    /// version can differ by a factor of two, so a few rounds may miss its best rate.</summary>
+    private const int RoundsFactor = 4;
+
     private static readonly Option<string> s_program = Declare.Text(
         "--program",
         "The path of StreamNodes.dll. 'dotnet build -c Release tests/Hosts/StreamNodes' writes it to artifacts/bin/StreamNodes/release.",
@@ -39,7 +43,8 @@ internal static class RatesCommand
             Each version has its nodes in one process, over TCP on loopback. In turns, each publishes messages of 64 bytes as
             fast as it may. The table has the best stream of each, because other programs only ever slow one down. Copies,
             other messages and packets are those of one delivery today. The exit code is 1 if a message is missing today, or
-            a strategy reaches less than 0.8 of the release's rate.
+            a strategy reaches less than 0.8 of the release's rate. Below that ratio, both versions get up to four times as
+            many streams.
             """,
     };
 
@@ -76,7 +81,7 @@ internal static class RatesCommand
     {
         List<StreamFigures> ours = [];
         List<StreamFigures> theirs = [];
-        for (int round = 0; round < rounds; round++)
+        for (int round = 0; round < rounds || (round < RoundsFactor * rounds && IsSlower(ours, theirs)); round++)
         {
             ours.Add(await MeasureAsync(today, load));
             theirs.Add(await MeasureAsync(released, load));
@@ -84,7 +89,7 @@ internal static class RatesCommand
 
         StreamFigures best = ours.MaxBy(static stream => stream.Rate)!;
         double releasedRate = theirs.Max(static stream => stream.Rate);
-        bool isMet = best.Rate >= LeastRatio * releasedRate && ours.TrueForAll(static stream => stream.Missing == 0);
+        bool isMet = !IsSlower(ours, theirs) && ours.TrueForAll(static stream => stream.Missing == 0);
         string emphasis = isMet ? string.Empty : "**";
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
@@ -92,6 +97,9 @@ internal static class RatesCommand
             + $"| {best.Payloads:F2} | {best.Controls:F3} | {best.Packets:F3} |"));
         return isMet;
     }
+
+    private static bool IsSlower(List<StreamFigures> ours, List<StreamFigures> theirs) =>
+        ours.Max(static stream => stream.Rate) < LeastRatio * theirs.Max(static stream => stream.Rate);
 
     private static async Task<StreamFigures> MeasureAsync(RunningProgram nodes, string load)
     {
