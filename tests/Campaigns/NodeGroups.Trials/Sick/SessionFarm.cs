@@ -27,6 +27,10 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
     /// <summary>Gets whether the nodes lack the distributed cache.</summary>
     public bool IsWithoutCache { get; init; }
 
+    /// <summary>Gets whether the last instance has the workstation garbage collector, as in a container with one
+    /// CPU.</summary>
+    public bool IsLastOnWorkstationGc { get; init; }
+
     /// <summary>Gets all instances in the order of their start, also those that have been replaced.</summary>
     public List<RecipeInstance> Instances { get; } = [];
 
@@ -86,6 +90,11 @@ internal sealed class SessionFarm(string name, string program, string? redis) : 
         ProcessStartInfo start = new("dotnet", arguments) { WorkingDirectory = _folder.CreateSubdirectory("app").FullName };
         start.Environment["NODEGROUPS_KEY"] = _key;
         start.Environment["DOTNET_GCHeapHardLimit"] = number > Unlimited ? $"{HeapLimit:X}" : null;
+        if (IsLastOnWorkstationGc && number == Size)
+        {
+            start.Environment["DOTNET_gcServer"] = "0";
+        }
+
         return new RecipeInstance(number, instance, start);
     }
 }

@@ -52,8 +52,11 @@ internal static class SickCommand
 
         TimeSpan phase = TimeSpan.FromSeconds(arguments.GetValue(s_seconds));
         using EarlyEnd end = new(TimeSpan.FromMinutes(3) + (s_phases.Length * phase));
-        await using SessionFarm ours = new("NodeGroups", program, redis: null);
-        await using SessionFarm theirs = new("Redis", program, arguments.GetRequiredValue(s_redis));
+
+        // The server garbage collector of .NET 10 can crash when the heap is exhausted, which would end the last phase.
+        string redis = arguments.GetRequiredValue(s_redis);
+        await using SessionFarm ours = new("NodeGroups", program, redis: null) { IsLastOnWorkstationGc = true };
+        await using SessionFarm theirs = new("Redis", program, redis) { IsLastOnWorkstationGc = true };
         List<string> problems = [];
         try
         {
