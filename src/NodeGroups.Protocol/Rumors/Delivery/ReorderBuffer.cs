@@ -21,6 +21,10 @@ internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumo
     /// <summary>Gets the number of the first rumor behind a gap; null if none waits there.</summary>
     public ulong? FirstBehindGap => _behindGap.TryPeek(out _, out ulong first) ? first : null;
 
+    /// <summary>Gets a value indicating whether the origin must pause, because its further rumors would wait behind a
+    /// gap, and a small heap could not hold them.</summary>
+    public bool NeedsHold => _behindGap.Count > 0 && total.NeedsHold;
+
     /// <summary>Gets the share of the group's limits that waits behind large payloads.</summary>
     public double BlockedShare => group.Store.ShareOf(_blockedBytes, _blockedCount);
 

@@ -21,6 +21,10 @@ internal sealed class WaitingRumors(GossipSettings settings, GossipNode node)
         || (Count > 1 && Bytes > settings.RetainedBytesLimit) || _largeBytes > settings.Large.BytesLimit
         || _budget?.IsTooMuchWaiting(_footprint) == true;
 
+    /// <summary>Gets a value indicating whether the waiting rumors are about to fill their share of a small
+    /// heap.</summary>
+    public bool NeedsHold => _budget?.NeedsHold(_footprint) == true;
+
     public void Add(int count, int bytes)
     {
         Count += count;

@@ -43,6 +43,12 @@ internal sealed class RetentionBudget(long limit, IEffects effects)
     /// waiting.</summary>
     public bool IsTooMuchWaiting(long bytes) => Waiting > 2 * limit && bytes * _stores.Count > limit;
 
+    /// <summary>Returns whether the origins of a group must pause until their gaps are repaired, given the memory of
+    /// the group's waiting rumors. This prevents <see cref="IsTooMuchWaiting"/>, whatever the origins' heaps.</summary>
+    /// <remarks>The threshold is above what a single origin with the same heap leaves unacknowledged, and leaves space
+    /// for the rumors that are already queued. It spares groups with little waiting.</remarks>
+    public bool NeedsHold(long bytes) => Waiting > limit * 3 / 4 && bytes > StepBytes;
+
     /// <summary>Returns whether further rumors are likely to cause evictions from a store.</summary>
     public bool IsPruning(RumorStore store) => _used + StepBytes > limit && store.Footprint > _largest / 2;
 

@@ -1,0 +1,70 @@
+using NodeGroups.Gossip;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Tests.Gossip;
+
+/// <summary>A member with a small heap holds an origin before the rumors behind a gap exceed their share.</summary>
+public sealed class SmallHeapHoldTests
+{
+    /// <summary>The memory of 1,000 rumors, so that the hold starts when more than 750 wait.</summary>
+    private const long Budget = 1000 * (RetentionBudget.EntryBytes + 3);
+
+    private static readonly GroupGossipOptions s_push = new(GossipStrategies.Push(), Fanout.Constant(3));
+
+    [Test]
+    public void An_origin_should_be_held_from_the_threshold_until_its_gap_is_repaired()
+    {
+        GossipProbe probe = CreateWithGap(waiting: 750);
+        Assert.That(FindHolds(probe), Is.Empty);
+
+        probe.Receive(1, GossipProbe.Rumor(1, 753), 1);
+        Assert.That(FindHolds(probe), Is.EqualTo([("g", GossipProbe.IdOf(1), HoldKind.Fetching)]));
+
+        probe.Receive(1, GossipProbe.Rumor(1, 2), 1.1);
+        Assert.That(FindHolds(probe)[^1].Hold, Is.EqualTo(HoldKind.None));
+        Assert.That(probe.Delivered, Has.Count.EqualTo(753));
+    }
+
+    [Test]
+    public void An_origin_without_a_gap_should_not_be_held()
+    {
+        GossipProbe probe = CreateWithGap(waiting: 800);
+
+        probe.Receive(2, GossipProbe.Rumor(2, 1), 1);
+
+        Assert.That(FindHolds(probe).Select(static one => one.To), Is.EqualTo([GossipProbe.IdOf(1)]));
+    }
+
+    [Test]
+    public void A_group_with_little_waiting_should_not_be_held()
+    {
+        GossipProbe probe = CreateWithGap(waiting: 800);
+        probe.Engine.SetView(GossipProbe.View("light", 1, 0, 1, 2), s_push, GossipProbe.At(1));
+
+        probe.Receive(1, GossipProbe.Rumor(1, 1) with { Group = "light" }, 1);
+        probe.Receive(1, GossipProbe.Rumor(1, 3) with { Group = "light" }, 1);
+
+        Assert.That(FindHolds(probe).Select(static one => one.Group), Is.EqualTo(["g"]));
+    }
+
+    /// <summary>Creates a member that lacks rumor 2 of member 1.</summary>
+    private static GossipProbe CreateWithGap(int waiting)
+    {
+        GossipProbe probe = new(0, budget: Budget);
+        probe.SetView(s_push, 0, 1, 2);
+        foreach (int sequence in Enumerable.Range(3, waiting).Prepend(1))
+        {
+            probe.Receive(1, GossipProbe.Rumor(1, (ulong)sequence), 1);
+        }
+
+        return probe;
+    }
+
+    private static (string Group, NodeId To, HoldKind Hold)[] FindHolds(GossipProbe probe) =>
+    [
+        .. from sent in probe.Sent
+           let control = sent.Message as GossipControl
+           where control?.Kind == GossipMessageKind.Hold
+           select (control.Group.Value, sent.To.Id, (HoldKind)control.Value),
+    ];
+}
