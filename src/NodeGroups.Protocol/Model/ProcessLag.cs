@@ -20,11 +20,13 @@ internal readonly record struct ProcessLag(TimeSpan Delay, TimeSpan Duration, Ti
     /// <summary>A safety factor, because a period of lag is detected only some time after it starts.</summary>
     private const int DurationMargin = 4;
 
-    private static readonly TimeSpan s_lateDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan s_slowDuration = TimeSpan.FromSeconds(3);
 
+    /// <summary>Gets the shortest delay at which <see cref="IsLate"/> is true.</summary>
+    public static TimeSpan LateDelay { get; } = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Gets whether the delay alone can make a peer seem silent for a second.</summary>
-    public bool IsLate => Delay >= s_lateDelay;
+    public bool IsLate => Delay >= LateDelay;
 
     /// <summary>
     /// Gets whether the lag has lasted longer than a brief load spike, so that other nodes should avoid this node.

@@ -19,12 +19,11 @@ internal sealed class ProcessLagMonitor(Platform platform) : IThreadPoolWorkItem
     private static readonly TimeSpan s_delayRetention = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
+    private readonly RecentDelays _delays = new(s_delayRetention);
 
     /// <summary>When the waiting marker was queued; null if none waits.</summary>
     private TimeSpan? _queuedAt;
     private TimeSpan _nextMarker;
-    private TimeSpan _longest;
-    private TimeSpan _longestAt;
 
     /// <summary>When the first and the last delay of the current series ended.</summary>
     private (TimeSpan First, TimeSpan Last)? _series;
@@ -43,8 +42,8 @@ internal sealed class ProcessLagMonitor(Platform platform) : IThreadPoolWorkItem
                     Record(waiting, now);
                 }
 
-                return _series is { } series && _longest >= s_noticeableDelay
-                    ? new ProcessLag(_longest, series.Last - series.First, TimeSinceLast: now - series.Last)
+                return _series is { } series && _delays.Longest >= s_noticeableDelay
+                    ? new ProcessLag(_delays.Longest, series.Last - series.First, TimeSinceLast: now - series.Last)
                     : default;
             }
         }
@@ -95,12 +94,7 @@ internal sealed class ProcessLagMonitor(Platform platform) : IThreadPoolWorkItem
     /// process measures rarely.</summary>
     private void Record(TimeSpan delay, TimeSpan now)
     {
-        if (delay >= _longest || now - _longestAt >= s_delayRetention)
-        {
-            _longest = delay;
-            _longestAt = now;
-        }
-
+        _delays.Add(delay, now);
         TimeSpan started = now - delay;
         if (started - _series?.Last >= s_delayRetention)
         {

@@ -71,6 +71,53 @@ internal sealed class ProcessLagMonitorTests
         Assert.That(_promptness.Lag.IsLate, Is.True);
     }
 
+    /// <summary>The pool's delay falls slowly while it adds threads, so the longest delay expires before the
+    /// others.</summary>
+    [TestCase(0)]
+    [TestCase(50)]
+    [TestCase(250)]
+    public void Long_delay_should_count_for_three_seconds_although_a_longer_one_has_expired(int timerDelay)
+    {
+        Run(ticks: 1, poolDelay: 3000);
+        Run(ticks: 1, poolDelay: 2700);
+
+        Run(ticks: 1, timerDelay);
+        Assert.That(_promptness.Lag.Delay, Is.EqualTo(TimeSpan.FromMilliseconds(2700)));
+        Assert.That(_promptness.Lag.Explains(TimeSpan.FromSeconds(6)), Is.True);
+
+        Run(ticks: 12);
+        Assert.That(_promptness.Lag, Is.EqualTo(default(ProcessLag)));
+    }
+
+    [Test]
+    public void Short_delay_should_expire_with_a_longer_one()
+    {
+        Run(ticks: 1, timerDelay: 150);
+        Run(ticks: 10);
+        Run(ticks: 1, timerDelay: 100);
+
+        Run(ticks: 1);
+
+        Assert.That(_promptness.Lag, Is.EqualTo(default(ProcessLag)));
+    }
+
+    [Test]
+    public void Many_falling_delays_should_all_be_covered()
+    {
+        for (int delay = 1000; delay > 950; delay--)
+        {
+            _clock.Advance(TimeSpan.FromMilliseconds(20));
+            _promptness.Check(TimeSpan.FromMilliseconds(delay));
+        }
+
+        _pool.Dequeue().Execute();
+        Run(ticks: 11);
+        Assert.That(_promptness.Lag.Delay, Is.GreaterThanOrEqualTo(TimeSpan.FromMilliseconds(951)));
+
+        Run(ticks: 1);
+        Assert.That(_promptness.Lag, Is.EqualTo(default(ProcessLag)));
+    }
+
     [TestCase(50, 0)]
     [TestCase(0, 50)]
     public void Process_should_be_slow_while_delays_recur(int timerDelay, int poolDelay)
