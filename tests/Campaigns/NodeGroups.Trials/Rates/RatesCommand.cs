@@ -13,10 +13,6 @@ internal static class RatesCommand
     /// machine.</summary>
     private const double LeastRatio = 0.8;
 
-    /// <summary>How many times the usual rounds a strategy gets while it is below that ratio. The streams of one
-    /// version can differ by a factor of two, so a few rounds may miss its best rate.</summary>
-    private const int RoundsFactor = 4;
-
     private static readonly Option<string> s_program = Declare.Text(
         "--program",
         "The path of StreamNodes.dll. 'dotnet build -c Release tests/Hosts/StreamNodes' writes it to artifacts/bin/StreamNodes/release.",
@@ -30,7 +26,7 @@ internal static class RatesCommand
 
     private static readonly Option<int> s_nodes = Declare.Number("--nodes", "The number of nodes.", 50, 2, 200);
     private static readonly Option<int> s_publishers = Declare.Number("--publishers", "How many of them publish.", 1, 1, 200);
-    private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The streams of each version.", 3, 1, 100);
+    private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The streams of each version.", 8, 1, 100);
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "How long a stream lasts.", 3, 600);
 
     public static Experiment Command { get; } = new(
@@ -43,8 +39,7 @@ internal static class RatesCommand
             Each version has its nodes in one process, over TCP on loopback. In turns, each publishes messages of 64 bytes as
             fast as it may. The table has the best stream of each, because other programs only ever slow one down. Copies,
             other messages and packets are those of one delivery today. The exit code is 1 if a message is missing today, or
-            a strategy reaches less than 0.8 of the release's rate. Below that ratio, both versions get up to four times as
-            many streams.
+            a strategy reaches less than 0.8 of the release's rate.
             """,
     };
 
@@ -81,7 +76,7 @@ internal static class RatesCommand
     {
         List<StreamFigures> ours = [];
         List<StreamFigures> theirs = [];
-        for (int round = 0; round < rounds || (round < RoundsFactor * rounds && IsSlower(ours, theirs)); round++)
+        for (int round = 0; round < rounds; round++)
         {
             ours.Add(await MeasureAsync(today, load));
             theirs.Add(await MeasureAsync(released, load));
@@ -89,7 +84,7 @@ internal static class RatesCommand
 
         StreamFigures best = ours.MaxBy(static stream => stream.Rate)!;
         double releasedRate = theirs.Max(static stream => stream.Rate);
-        bool isMet = !IsSlower(ours, theirs) && ours.TrueForAll(static stream => stream.Missing == 0);
+        bool isMet = best.Rate >= LeastRatio * releasedRate && ours.TrueForAll(static stream => stream.Missing == 0);
         string emphasis = isMet ? string.Empty : "**";
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
@@ -97,9 +92,6 @@ internal static class RatesCommand
             + $"| {best.Payloads:F2} | {best.Controls:F3} | {best.Packets:F3} |"));
         return isMet;
     }
-
-    private static bool IsSlower(List<StreamFigures> ours, List<StreamFigures> theirs) =>
-        ours.Max(static stream => stream.Rate) < LeastRatio * theirs.Max(static stream => stream.Rate);
 
     private static async Task<StreamFigures> MeasureAsync(RunningProgram nodes, string load)
     {
