@@ -197,14 +197,15 @@ check_zones() {
 }
 
 check_sick() {
-  local release
+  local app=artifacts/bin/SessionApp/release/SessionApp.dll release
   for release in $releases_for_mixed_clusters; do
     build_release "$release"
     trial upgrade --from "$released_node" --to "$upgrade_node" --throttle
   done
   install_programs redis-server
   start_redis
-  trial sick --program artifacts/bin/SessionApp/release/SessionApp.dll --redis "$TWIN_REDIS" --out artifacts/release-check/sick
+  trial sick --program "$app" --redis "$TWIN_REDIS" --out artifacts/release-check/sick/server-gc
+  trial sick --program "$app" --redis "$TWIN_REDIS" --out artifacts/release-check/sick/exhausted --exhaust
 }
 
 check_rates() {

@@ -20,6 +20,10 @@ internal static class SickCommand
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each sickness.", 18, 600);
     private static readonly Option<string> s_out = Declare.Text("--out", "A folder for the log of each process.");
 
+    private static readonly Option<bool> s_exhaust = Declare.Flag(
+        "--exhaust",
+        "Also exhausts the heap of the sick instance. That instance then has the workstation garbage collector.");
+
     private static readonly (string Name, Func<SickRun, Task> RunAsync, bool IsSick)[] s_phases =
     [
         ("cold", run => run.StayWellAsync(), false),
@@ -32,7 +36,7 @@ internal static class SickCommand
     public static Experiment Command { get; } = new(
         "sick",
         "Counts in sessions on three processes, while one is starved, throttled, and out of memory.",
-        [s_program, s_redis, s_seconds, s_out],
+        [s_program, s_redis, s_seconds, s_exhaust, s_out],
         RunAsync)
     {
         Details = """
@@ -54,16 +58,17 @@ internal static class SickCommand
         using EarlyEnd end = new(TimeSpan.FromMinutes(3) + (s_phases.Length * phase));
 
         // The server garbage collector of .NET 10 can crash when the heap is exhausted, which would end the last phase.
+        bool exhausts = arguments.GetValue(s_exhaust);
         string redis = arguments.GetRequiredValue(s_redis);
-        await using SessionFarm ours = new("NodeGroups", program, redis: null) { IsLastOnWorkstationGc = true };
-        await using SessionFarm theirs = new("Redis", program, redis) { IsLastOnWorkstationGc = true };
+        await using SessionFarm ours = new("NodeGroups", program, redis: null) { IsLastOnWorkstationGc = exhausts };
+        await using SessionFarm theirs = new("Redis", program, redis) { IsLastOnWorkstationGc = exhausts };
         List<string> problems = [];
         try
         {
             await Task.WhenAll(ours.StartAsync(end.Token), theirs.StartAsync(end.Token));
             using SickRun ourRun = new(ours, phase, end.Token);
             using SickRun theirRun = new(theirs, phase, end.Token);
-            (List<Tally[]> tallies, string? removal) = await RunPhasesAsync([ourRun, theirRun], error, end.Token);
+            (List<Tally[]> tallies, string? removal) = await RunPhasesAsync([ourRun, theirRun], exhausts, error, end.Token);
             Print(tallies, [ours.Name, theirs.Name], output);
             problems.AddRange(FindProblems(tallies));
             problems.AddRange(removal is null ? [] : [removal]);
@@ -91,21 +96,21 @@ internal static class SickCommand
 
     /// <summary>Runs both farms side by side, so that whatever else the machine does slows both.</summary>
     private static async Task<(List<Tally[]> Tallies, string? Removal)> RunPhasesAsync(
-        SickRun[] runs, TextWriter error, CancellationToken end)
+        SickRun[] runs, bool exhausts, TextWriter error, CancellationToken end)
     {
         using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(end);
         Task counting = Task.WhenAll(runs.Select(run => run.Users.RunAsync(over.Token)));
         try
         {
             List<Tally[]> tallies = [];
-            foreach ((string name, Func<SickRun, Task> runAsync, _) in s_phases)
+            foreach ((string name, Func<SickRun, Task> runAsync, _) in exhausts ? s_phases : s_phases[..^1])
             {
                 error.WriteLine(name);
                 tallies.Add([.. runs.Select(run => run.Users.BeginTally())]);
                 await Task.WhenAll(runs.Select(runAsync));
             }
 
-            return (tallies, await runs[0].CheckRemovalAsync());
+            return (tallies, exhausts ? await runs[0].CheckRemovalAsync() : null);
         }
         finally
         {
