@@ -51,10 +51,12 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// link busy forever.</summary>
     private static TimeSpan LongestPause => s_holderRetention / 4;
 
-    /// <summary>Gets the time that a reply takes without queueing.</summary>
+    /// <summary>Gets the time that a reply can take without queues on its route.</summary>
+    /// <remarks>Use it only to assess a reply that has arrived. The process's lag is remembered for seconds after a
+    /// pause has ended, so a wait of this length would stall repair when it is needed most.</remarks>
     private TimeSpan UnqueuedReplyDelay => delays.ReplyTimeout + delays.InProcess;
 
-    private TimeSpan RoundTrip => TimeSpan.Max(delays.Pull, delays.Mean + delays.Bound) + delays.InProcess;
+    private TimeSpan RoundTrip => TimeSpan.Max(delays.Pull, delays.Mean + delays.Bound);
 
     /// <summary>Returns whether a number is that of a query, and not of a payload.</summary>
     public static bool IsQuery(ulong number) => number > FirstQuery;
@@ -106,7 +108,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     /// <summary>Returns whether a holder for which a request was refused may soon have capacity, because its reply is
     /// not overdue.</summary>
     public bool IsReplyExpectedSoon(NodeId id, MonotonicTime now) => _holders.TryGetValue(id, out Holder? holder)
-        && now - (holder.Requested > 0 ? holder.ActiveAt : holder.Query?.SentAt) < UnqueuedReplyDelay;
+        && now - (holder.Requested > 0 ? holder.ActiveAt : holder.Query?.SentAt) < delays.ReplyTimeout;
 
     /// <summary>Returns when to retry a refused request. The delay grows with the time already waited, which indicates
     /// a slow link.</summary>
@@ -182,7 +184,7 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
             {
                 Forget(holder);
             }
-            else if (holder.Requested > 0 && now - holder.ActiveAt >= UnqueuedReplyDelay)
+            else if (holder.Requested > 0 && now - holder.ActiveAt >= delays.ReplyTimeout)
             {
                 Query(holder, now);
             }

@@ -62,6 +62,25 @@ internal sealed class MixedHeapTests
         });
 
     [Test]
+    public Task Reader_that_pauses_repeatedly_should_catch_up_between_the_pauses() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Import import = await Import.StartAsync(cluster, members: 3, readerHeap: 192 << 20);
+            await import.PublishAsync(count: 3000, perMillisecond: 3);
+
+            for (int pause = 0; pause < 4; pause++)
+            {
+                cluster.Pause(import.Reader, Seconds(0.6));
+                TimeSpan time = await cluster.MeasureAsync(() => import.PublishAsync(count: 4800, perMillisecond: 3));
+
+                Assert.That(time, Is.LessThan(Seconds(1.8)));
+                Assert.That(import.Outstanding, Is.LessThan(100));
+            }
+
+            await import.AssertCompleteAsync();
+        });
+
+    [Test]
     public Task Healthy_reader_with_a_tiny_heap_should_not_delay_a_stream_of_200_MB_per_second() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
@@ -79,6 +98,8 @@ internal sealed class MixedHeapTests
         private int _received;
 
         public TestHost Reader => cluster.Hosts[^1];
+
+        public int Outstanding => _published - _received;
 
         /// <summary>Starts the members. The first one publishes, and the last one reads.</summary>
         public static async Task<Import> StartAsync(
