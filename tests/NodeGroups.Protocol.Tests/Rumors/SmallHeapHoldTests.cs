@@ -47,17 +47,53 @@ public sealed class SmallHeapHoldTests
         Assert.That(FindHolds(probe).Select(static one => one.Group), Is.EqualTo(["g"]));
     }
 
+    [Test]
+    public void Origins_that_are_each_below_the_threshold_should_not_be_held()
+    {
+        GossipProbe probe = CreateWithGap(waiting: 600);
+
+        OpenGap(probe, "g", origin: 2, waiting: 600);
+
+        Assert.That(FindHolds(probe), Is.Empty);
+    }
+
+    [Test]
+    public void An_origin_should_be_held_for_what_waits_in_all_groups_together()
+    {
+        GossipProbe probe = CreateWithGap(waiting: 400);
+        probe.Engine.SetView(GossipProbe.View("other", 1, 0, 1, 2), s_push, GossipProbe.At(1));
+
+        OpenGap(probe, "other", origin: 1, waiting: 400);
+
+        Assert.That(FindHolds(probe), Is.EqualTo([("other", GossipProbe.IdOf(1), HoldKind.Fetching)]));
+    }
+
+    [Test]
+    public void An_origin_that_has_evicted_the_missing_rumor_should_not_be_held()
+    {
+        GossipProbe probe = CreateWithGap(waiting: 750);
+
+        probe.Receive(1, new ReceiptRequest("g", After: 2, Last: 752, Confirmed: 0), 1);
+        probe.Receive(1, GossipProbe.Rumor(1, 753), 1);
+
+        Assert.That(FindHolds(probe), Is.Empty);
+    }
+
     /// <summary>Creates a member that lacks rumor 2 of member 1.</summary>
     private static GossipProbe CreateWithGap(int waiting)
     {
         GossipProbe probe = new(0, budget: Budget);
         probe.SetView(s_push, 0, 1, 2);
+        OpenGap(probe, "g", origin: 1, waiting);
+        return probe;
+    }
+
+    private static void OpenGap(GossipProbe probe, GroupName group, int origin, int waiting)
+    {
         foreach (int sequence in Enumerable.Range(3, waiting).Prepend(1))
         {
-            probe.Receive(1, GossipProbe.Rumor(1, (ulong)sequence), 1);
+            probe.Receive(origin, GossipProbe.Rumor(origin, (ulong)sequence) with { Group = group }, 1);
         }
-
-        return probe;
     }
 
     private static (string Group, NodeId To, HoldKind Hold)[] FindHolds(GossipProbe probe) =>

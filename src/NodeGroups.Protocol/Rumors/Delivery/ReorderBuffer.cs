@@ -23,7 +23,11 @@ internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumo
 
     /// <summary>Gets a value indicating whether the origin must pause, because its further rumors would wait behind a
     /// gap, and a small heap could not hold them.</summary>
-    public bool NeedsHold => _behindGap.Count > 0 && total.NeedsHold;
+    /// <remarks>A pause saves nothing once the origin has evicted the missing rumors.</remarks>
+    public bool NeedsHold => _behindGap.Count > 0 && log.KeptAfter <= log.Window.Watermark && total.NeedsHold(log.Origin);
+
+    /// <summary>Gets the memory of the buffered rumors, without large payloads.</summary>
+    public long Footprint { get; private set; }
 
     /// <summary>Gets the share of the group's limits that waits behind large payloads.</summary>
     public double BlockedShare => group.Store.ShareOf(_blockedBytes, _blockedCount);
@@ -54,7 +58,7 @@ internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumo
             }
 
             _behindGap.Enqueue(entry, rumors.Sequence);
-            total.Add(entry.Count, entry.Bytes);
+            CountWaiting(entry, 1);
         }
 
         Release(watermark);
@@ -136,6 +140,12 @@ internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumo
 
     private bool IsBlocked(string topic) => _behindLarge.Count > 0 && _behindLarge.ContainsKey(topic);
 
+    private void CountWaiting(Entry entry, int sign)
+    {
+        Footprint += sign * (entry.Bytes + (entry.Count * RetentionBudget.EntryBytes));
+        total.Add(sign * entry.Count, sign * entry.Bytes);
+    }
+
     private void CountBlocked(Entry entry, int sign)
     {
         _blockedCount += sign * entry.Count;
@@ -144,7 +154,7 @@ internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumo
 
     private void Deliver(Entry entry)
     {
-        total.Add(-entry.Count, -entry.Bytes);
+        CountWaiting(entry, -1);
         if (LargeKind.IsLarge(entry.Rumors.First.Kind))
         {
             total.AddLarge(-(entry.Whole?.Payload.Length ?? 0));

@@ -21,9 +21,8 @@ internal sealed class WaitingRumors(GossipSettings settings, GossipNode node)
         || (Count > 1 && Bytes > settings.RetainedBytesLimit) || _largeBytes > settings.Large.BytesLimit
         || _budget?.IsTooMuchWaiting(_footprint) == true;
 
-    /// <summary>Gets a value indicating whether the waiting rumors are about to fill their share of a small
-    /// heap.</summary>
-    public bool NeedsHold => _budget?.NeedsHold(_footprint) == true;
+    /// <summary>Returns whether the waiting rumors of an origin are about to fill the share of a small heap.</summary>
+    public bool NeedsHold(NodeId origin) => _budget?.NeedsHold(origin, _footprint) == true;
 
     public void Add(int count, int bytes)
     {

@@ -38,16 +38,20 @@ internal sealed class RetentionBudget(long limit, IEffects effects)
     /// limit.</summary>
     public long Waiting { get; set; }
 
+    private long HoldBytes => limit * 3 / 4;
+
     /// <summary>Returns whether a group must abandon a gap, given the memory of its waiting rumors. That loses rumors,
     /// so the threshold covers what three such publishers leave unacknowledged, and spares groups with little
     /// waiting.</summary>
     public bool IsTooMuchWaiting(long bytes) => Waiting > 2 * limit && bytes * _stores.Count > limit;
 
-    /// <summary>Returns whether the origins of a group must pause until their gaps are repaired, given the memory of
-    /// the group's waiting rumors. This prevents <see cref="IsTooMuchWaiting"/>, whatever the origins' heaps.</summary>
-    /// <remarks>The threshold is above what a single origin with the same heap leaves unacknowledged, and leaves space
-    /// for the rumors that are already queued. It spares groups with little waiting.</remarks>
-    public bool NeedsHold(long bytes) => Waiting > limit * 3 / 4 && bytes > StepBytes;
+    /// <summary>Returns whether an origin must pause in a group until its gaps are repaired, given the memory of the
+    /// group's waiting rumors. This prevents <see cref="IsTooMuchWaiting"/> if the origin has a larger heap.</summary>
+    /// <remarks>The threshold is above what an origin with the same heap leaves unacknowledged, and leaves space for
+    /// the rumors that are already queued. It applies to each origin separately, because several origins with the same
+    /// heap fit, and a hold would only stall them. It spares groups with little waiting.</remarks>
+    public bool NeedsHold(NodeId origin, long bytes) =>
+        bytes > StepBytes && Waiting > HoldBytes && SumWaitingOf(origin) > HoldBytes;
 
     /// <summary>Returns whether further rumors are likely to cause evictions from a store.</summary>
     public bool IsPruning(RumorStore store) => _used + StepBytes > limit && store.Footprint > _largest / 2;
@@ -75,6 +79,17 @@ internal sealed class RetentionBudget(long limit, IEffects effects)
             store.Prune();
             effects.WarnOfSmallHeap();
         }
+    }
+
+    private long SumWaitingOf(NodeId origin)
+    {
+        long sum = 0;
+        foreach (RumorStore store in _stores)
+        {
+            sum += store.FindOrigin(origin)?.Order?.Footprint ?? 0;
+        }
+
+        return sum;
     }
 
     private RumorStore? FindLargest()
