@@ -18,7 +18,7 @@ public sealed class SmallHeapHoldTests
         Assert.That(FindHolds(probe), Is.Empty);
 
         probe.Receive(1, GossipProbe.Rumor(1, 753), 1);
-        Assert.That(FindHolds(probe), Is.EqualTo([("g", GossipProbe.IdOf(1), HoldKind.Fetching)]));
+        Assert.That(FindHolds(probe), Is.EqualTo([("g", GossipProbe.IdOf(1), HoldKind.Full)]));
 
         probe.Receive(1, GossipProbe.Rumor(1, 2), 1.1);
         Assert.That(FindHolds(probe)[^1].Hold, Is.EqualTo(HoldKind.None));
@@ -65,7 +65,7 @@ public sealed class SmallHeapHoldTests
 
         OpenGap(probe, "other", origin: 1, waiting: 400);
 
-        Assert.That(FindHolds(probe), Is.EqualTo([("other", GossipProbe.IdOf(1), HoldKind.Fetching)]));
+        Assert.That(FindHolds(probe), Is.EqualTo([("other", GossipProbe.IdOf(1), HoldKind.Full)]));
     }
 
     [Test]

@@ -11,8 +11,7 @@ internal enum HoldKind : ulong
     /// <summary>The member has no space for more rumors.</summary>
     Full = 1,
 
-    /// <summary>The member still fetches rumors that new ones would displace, or that too many would wait
-    /// for.</summary>
+    /// <summary>The member still fetches rumors that new ones would displace.</summary>
     Fetching = 2,
 
     /// <summary>The member's readers are behind. The milliseconds since one of them last advanced are added to this
