@@ -180,8 +180,12 @@ internal sealed class DependencyInjectionTests
         await other.All.WaitForMembersAsync(2, cluster.Token);
         Task<Member[]> failed = SpawnFixture.WatchFailuresAsync(other, cluster.Token);
 
-        using CancellationTokenSource isOver = new(TimeSpan.FromMilliseconds(1));
-        await host.StopAsync(isOver.Token);
+        // A timeout that expires before the node's shutdown has started causes another warning.
+        using CancellationTokenSource isOver = new();
+        Task stopping = host.StopAsync(isOver.Token);
+        await other.All.WaitForViewAsync(view => !view.Contains(node.Id), cluster.Token);
+        await isOver.CancelAsync();
+        await stopping;
         await ((IAsyncDisposable)host).DisposeAsync();
         Assert.That(node.Stopped.IsCompletedSuccessfully);
         Assert.That(async () => await call, Throws.Exception);
