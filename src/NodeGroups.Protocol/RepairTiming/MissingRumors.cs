@@ -374,7 +374,15 @@ internal sealed class MissingRumors(GossipSettings settings, GossipDelays delays
 
     private bool TryChooseSource((NodeId Origin, ulong Sequence) name, in MissingRumor entry, MonotonicTime now, out NodeId holder)
     {
-        holder = default;
+        holder = name.Origin;
+
+        // The origin gets two attempts, because the first reply is often still queued when it times out.
+        bool hasOriginFailed = entry.RequestedFrom == holder && entry.RequestedBefore == holder;
+        if (!hasOriginFailed && Gate?.PrefersOrigin(name.Origin, name.Sequence, now) == true)
+        {
+            return Gate.TryRequest(name.Origin, name.Sequence, holder, now);
+        }
+
         for (int skipped = 0; skipped < entry.Sources; skipped++)
         {
             holder = entry.ChooseSource(name.Origin, skipped, isSlow);

@@ -118,6 +118,10 @@ internal sealed class RepairWindow(bool isEnabled, GossipDelays delays, IMembers
     public MonotonicTime FindRetry(MonotonicTime missingSince, MonotonicTime now) =>
         now + TimeSpan.Min(TimeSpan.Max((now - MonotonicTime.Max(_requestedAt, missingSince)) / 2, RoundTrip), s_queueTime);
 
+    /// <summary>Lets the next query to a holder follow at the usual interval, although its last reply was
+    /// late.</summary>
+    public void EndPause(NodeId id) => _holders.GetValueOrDefault(id)?.Pause = TimeSpan.Zero;
+
     /// <summary>Records rumors that a holder has sent on request.</summary>
     public void OnRumorsReceived(NodeId from, int rumors, MonotonicTime now)
     {

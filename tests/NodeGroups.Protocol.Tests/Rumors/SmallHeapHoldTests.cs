@@ -79,6 +79,50 @@ public sealed class SmallHeapHoldTests
         Assert.That(FindHolds(probe), Is.Empty);
     }
 
+    [Test]
+    public void A_held_origin_should_get_two_requests_before_another_holder_gets_one()
+    {
+        GossipProbe probe = CreateWithForwardedGap(waiting: 800, originHeardAt: 2);
+
+        Assert.That(CollectRequests(probe)[..3], Is.EqualTo(IdsOf(1, 1, 2)));
+    }
+
+    [TestCase(700, 2, TestName = "An_origin_that_is_not_held_should_not_be_preferred")]
+    [TestCase(800, 0.5, TestName = "A_held_origin_that_is_quiet_should_not_be_preferred")]
+    public void Another_holder_should_get_the_first_request(int waiting, double originHeardAt)
+    {
+        GossipProbe probe = CreateWithForwardedGap(waiting, originHeardAt);
+
+        Assert.That(CollectRequests(probe)[0], Is.EqualTo(GossipProbe.IdOf(2)));
+    }
+
+    private static IEnumerable<NodeId> IdsOf(params int[] members) => members.Select(GossipProbe.IdOf);
+
+    /// <summary>Creates a member that lacks rumor 2 of member 1, whose later rumors member 2 has forwarded.</summary>
+    private static GossipProbe CreateWithForwardedGap(int waiting, double originHeardAt)
+    {
+        GossipProbe probe = new(0, budget: Budget);
+        probe.SetView(s_push, 0, 1, 2);
+        probe.Engine.OnPeerActive(GossipProbe.IdOf(1), new Receipt("g", 0), GossipProbe.At(originHeardAt));
+        foreach (int sequence in Enumerable.Range(3, waiting).Prepend(1))
+        {
+            probe.Receive(2, GossipProbe.Rumor(1, (ulong)sequence, hops: 2), 2);
+        }
+
+        return probe;
+    }
+
+    /// <summary>Returns the members that get a request within half a second, in which none replies.</summary>
+    private static NodeId[] CollectRequests(GossipProbe probe)
+    {
+        for (double seconds = 2; seconds < 2.5; seconds += 0.01)
+        {
+            probe.Engine.Advance(GossipProbe.At(seconds));
+        }
+
+        return [.. probe.Sent.Where(static sent => sent.Message is GossipPull).Select(static sent => sent.To.Id)];
+    }
+
     /// <summary>Creates a member that lacks rumor 2 of member 1.</summary>
     private static GossipProbe CreateWithGap(int waiting)
     {

@@ -92,6 +92,24 @@ internal sealed class MixedHeapTests
             Assert.That(time, Is.LessThan(Seconds(0.55)));
         });
 
+    [Test]
+    public Task Stream_that_nearly_fills_a_link_should_catch_up_after_an_outage_of_the_reader() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Import import = await Import.StartAsync(
+                cluster, members: 5, readerHeap: 192 << 20, hasZones: true, othersHeap: 192 << 20);
+            cluster.LinkBetween("near", "far").Limit = 12_000_000;
+
+            Task<TimeSpan> delay = import.PublishOnScheduleAsync(perSecond: 500, Seconds(60));
+            await cluster.DelayAsync(Seconds(1.5));
+            cluster.Cut([import.Reader], cluster.Hosts.SkipLast(1));
+            await cluster.DelayAsync(Seconds(5));
+            cluster.Heal();
+
+            Assert.That(await delay, Is.LessThan(Seconds(1)));
+            await import.AssertCompleteAsync();
+        });
+
     private sealed class Import(TestCluster cluster, IGroup[] groups)
     {
         private int _published;
@@ -103,14 +121,14 @@ internal sealed class MixedHeapTests
 
         /// <summary>Starts the members. The first one publishes, and the last one reads.</summary>
         public static async Task<Import> StartAsync(
-            TestCluster cluster, int members, long readerHeap, bool hasZones = false)
+            TestCluster cluster, int members, long readerHeap, bool hasZones = false, long othersHeap = long.MaxValue)
         {
             List<IGroup[]> joined = [];
             for (int i = 0; i < members; i++)
             {
                 TestHostSetup setup = i == members - 1
                     ? new() { HeapLimit = readerHeap, Zone = hasZones ? "far" : null }
-                    : new() { Zone = hasZones ? "near" : null };
+                    : new() { HeapLimit = i == 0 ? long.MaxValue : othersHeap, Zone = hasZones ? "near" : null };
                 INode node = (await cluster.StartAsync($"host{i}", configure: null, setup)).Node;
                 IEnumerable<string> names = Enumerable.Range(0, Groups).Select(static number => $"g{number}");
                 joined.Add(await Task.WhenAll(names.Select(async name => await node.JoinAsync(name))));
@@ -136,6 +154,24 @@ internal sealed class MixedHeapTests
                     await Task.Delay(TimeSpan.FromMilliseconds(1), cluster.Clock);
                 }
             }
+        }
+
+        /// <summary>Publishes at a fixed rate, and makes up for each wait.</summary>
+        /// <returns>How late the last message was published.</returns>
+        public async Task<TimeSpan> PublishOnScheduleAsync(int perSecond, TimeSpan duration)
+        {
+            TimeSpan end = cluster.Elapsed + duration;
+            for (TimeSpan due = cluster.Elapsed; due < end; due += Seconds(1) / perSecond)
+            {
+                if (due > cluster.Elapsed)
+                {
+                    await Task.Delay(due - cluster.Elapsed, cluster.Clock);
+                }
+
+                await groups[_published++ % Groups].GossipAsync(s_rows, new byte[MessageBytes]);
+            }
+
+            return cluster.Elapsed - end;
         }
 
         public async Task AssertCompleteAsync()

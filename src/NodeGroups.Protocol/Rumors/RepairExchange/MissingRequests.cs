@@ -49,10 +49,21 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
     MonotonicTime IRequestGate.FindQueuedUntil(NodeId origin, ulong sequence, MonotonicTime missingSince, MonotonicTime now) =>
         sequence > _store.FindOrigin(origin)?.LastDirect ? group.Node.OriginLags.FindOverdue(origin, missingSince, now) : missingSince;
 
+    // A held origin retains the rumor, whereas members with small heaps have probably evicted it.
+    bool IRequestGate.PrefersOrigin(NodeId origin, ulong sequence, MonotonicTime now) =>
+        IsHeldForGap(origin) && _peers.Find(origin) >= 0
+        && group.Node.RecentSenders.Contains(origin, within: PublisherFlow.HoldDuration, now)
+        && HasZoneDelayPassed(origin, sequence, origin, now);
+
     bool IRequestGate.TryRequest(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now)
     {
         AbandonBlockingHistory(origin, sequence, now);
         int index = _peers.Find(holder);
+        if (IsHeldForGap(holder))
+        {
+            // The hold has stopped the stream that made replies late, and the whole group waits for this repair.
+            group.Node.Repairs.EndPause(holder);
+        }
 
         // In the first two cases, Add sends no request, and corrects the entry instead.
         return index < 0 || !_store.IsMissing(origin, sequence)
@@ -64,6 +75,8 @@ internal sealed class MissingRequests(GroupScope group, MissingRumors missing, G
 
     MonotonicTime IRequestGate.FindRetry(MonotonicTime missingSince, MonotonicTime now) =>
         group.Node.Repairs.FindRetry(missingSince, now);
+
+    private bool IsHeldForGap(NodeId origin) => _store.FindOrigin(origin) is { IsHeldForGap: true };
 
     private bool HasZoneDelayPassed(NodeId origin, ulong sequence, NodeId holder, MonotonicTime now) =>
         _peers.Members.Zones is not { } zones || !zones.IsFar(holder) || sequence <= _store.FindOrigin(origin)?.History

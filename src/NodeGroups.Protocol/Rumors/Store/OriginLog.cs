@@ -64,6 +64,10 @@ internal sealed class OriginLog(NodeId origin, int windowSize)
     /// hold.</summary>
     public MonotonicTime? HeldAt { get; set; }
 
+    /// <summary>Gets or sets a value indicating whether that hold protects a small heap from the rumors that wait
+    /// behind a gap.</summary>
+    public bool IsHeldForGap { get; set; }
+
     /// <summary>Gets or sets the number up to which no member needs the rumors any more, according to
     /// acknowledgements.</summary>
     public ulong Acked { get; set; }
