@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 
 namespace NodeGroups.Browser.Tests;
@@ -12,13 +13,19 @@ public sealed class GatewayTests
         using LaunchedSample sample = new("Gateway");
         using HttpClient client = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = await sample.ReadAddressAsync() };
 
+        Stopwatch watch = Stopwatch.StartNew();
         Task replacing = sample.ReplaceAllAsync();
         (HttpStatusCode Page, HttpStatusCode Search)[][] answers = await Task.WhenAll(Enumerable.Range(0, 4).Select(BrowseAsync));
         await replacing;
 
         TestContext.Out.WriteLine($"{2 * answers.Sum(static user => user.Length)} requests");
         Assert.That(answers.SelectMany(static user => user).Select(static answer => answer.Page), Is.All.EqualTo(HttpStatusCode.OK));
-        Assert.That(answers.Select(static user => user.Count(static answer => answer.Search == HttpStatusCode.OK)), Is.All.EqualTo(10));
+
+        // The sample allows ten searches per minute, and on a busy machine the restarts take longer than that.
+        int windows = (int)watch.Elapsed.TotalMinutes + 1;
+        Assert.That(
+            answers.Select(static user => user.Count(static answer => answer.Search == HttpStatusCode.OK)),
+            Is.All.InRange(10, 10 * windows));
 
         async Task<(HttpStatusCode, HttpStatusCode)[]> BrowseAsync(int user)
         {
