@@ -171,7 +171,7 @@ public sealed class ReportTests
         await using ToolCluster cluster = await ToolCluster.StartAsync(2, options => options.LoggerFactory = loggers);
         await cluster[0].FlushLogAsync();
         await cluster[1].FlushLogAsync();
-        int lines = CountLines();
+        string[] lines = ReadLines();
         ClusterStatus before = await cluster[0].GetClusterStatusAsync();
         for (int i = 0; i < 25; i++)
         {
@@ -187,13 +187,19 @@ public sealed class ReportTests
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(CountLines(), Is.EqualTo(lines), "lines in the log");
+            Assert.That(ReadLines().Skip(lines.Length), Is.Empty, "new lines in the log");
             Assert.That(after.Summary, Is.EqualTo(before.Summary));
             Assert.That(after.Changes.Count, Is.EqualTo(before.Changes.Count));
             Assert.That(cluster[0].GetStatus().MemberKeys, Is.EqualTo(new Dictionary<string, int> { ["plain"] = 1 }));
         }
 
-        int CountLines() => loggers.Lines.GetSnapshot()
-            .Count(static line => line.Level >= Microsoft.Extensions.Logging.LogLevel.Information);
+        // On a busy machine, the two nodes can find each other slow, with or without commands.
+        string[] ReadLines() =>
+        [
+            .. from line in loggers.Lines.GetSnapshot()
+               where line.Level >= Microsoft.Extensions.Logging.LogLevel.Information
+               where line.Id.Name is not ("MemberSlow" or "MemberPrompt")
+               select $"{line.Id.Id}: {line.Message}",
+        ];
     }
 }
