@@ -25,6 +25,8 @@ internal sealed class BusyNode : IAsyncDisposable
     private readonly Dictionary<string, List<int>> _heard = [];
     private readonly TaskCompletionSource _hasAll = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<string> _failed = [];
+    private readonly long _joinedAt = Environment.TickCount64;
+    private readonly List<long> _publishedAt = [];
     private readonly Task _listening;
     private readonly Task _watching;
     private readonly Task _working;
@@ -92,6 +94,7 @@ internal sealed class BusyNode : IAsyncDisposable
         await _ending.CancelAsync();
         await _working;
         Dictionary<string, List<int>> heard = _readers == _node.All ? _heard : await FinishReadingAsync();
+        long stoppingAt = Environment.TickCount64;
         await _stopNode();
         await Task.WhenAll(_listening, _watching);
         return JsonSerializer.Serialize(new
@@ -101,6 +104,9 @@ internal sealed class BusyNode : IAsyncDisposable
             failures = _failures,
             failed = _failed,
             heard,
+            joinedAt = _joinedAt,
+            stoppingAt,
+            publishedAt = _publishedAt,
         });
     }
 
@@ -194,6 +200,7 @@ internal sealed class BusyNode : IAsyncDisposable
         {
             // Released nodes must also receive the messages that carry a trace.
             using Activity? trace = _published % 2 == 0 ? RecordedTraces.Start() : null;
+            _publishedAt.Add(Environment.TickCount64);
             await (s_zone is null
                 ? _readers.GossipAsync(s_news, ++_published)
                 : _readers.GossipAsync(Topic.CreateBytes(s_news.Name), Pad(++_published)));

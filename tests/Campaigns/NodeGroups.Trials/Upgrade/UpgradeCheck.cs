@@ -27,7 +27,7 @@ internal static class UpgradeCheck
                 if (other != i && nodes[other].Report is { } theirs)
                 {
                     List<int> heard = report.Heard.GetValueOrDefault(nodes[other].Id, []);
-                    string? gap = FindGap(heard, theirs.Published, hasMetStart: i < other, hasMetEnd: i > other);
+                    string? gap = FindGap(heard, report, theirs, hasMetStart: i < other, hasMetEnd: i > other);
 
                     // A node may end before the one that replaces it publishes.
                     int met = heard.Count == 0 && i < other ? atATime - 1 : atATime;
@@ -42,20 +42,32 @@ internal static class UpgradeCheck
         return problems;
     }
 
-    private static string? FindGap(List<int> heard, int published, bool hasMetStart, bool hasMetEnd)
+    private static string? FindGap(
+        List<int> heard, UpgradeReport receiver, UpgradeReport publisher, bool hasMetStart, bool hasMetEnd)
     {
         if (heard.Count == 0)
         {
-            return published == 0 ? null : "no message came.";
+            return publisher.Published == 0 ? null : "no message came.";
         }
 
-        int first = heard.Min();
-        int last = heard.Max();
-        return heard.Distinct().Count() != heard.Count ? "a message came twice."
-            : heard.Count != last - first + 1 ? $"{last - first + 1 - heard.Count} of the messages {first} to {last} are missing, "
-                + $"from {Enumerable.Range(first, last - first).Except(heard).First()} on."
-            : hasMetStart && first != 1 ? $"the first {first - 1} messages are missing."
-            : hasMetEnd && last != published ? $"the last {published - last} messages are missing."
-            : null;
+        if (heard.Distinct().Count() != heard.Count)
+        {
+            return "a message came twice.";
+        }
+
+        int first = hasMetStart ? 1 : heard.Min();
+        int last = hasMetEnd ? publisher.Published : heard.Max();
+        int[] missing = [.. Enumerable.Range(first, last - first + 1).Except(heard)];
+        if (missing.Length == 0)
+        {
+            return null;
+        }
+
+        // The times show whether the gap is history, at the receiver's shutdown, or in the middle of its run.
+        long earliest = publisher.PublishedAt[missing[0] - 1] - receiver.JoinedAt;
+        long latest = publisher.PublishedAt[missing[^1] - 1] - receiver.JoinedAt;
+        return $"{missing.Length} of the messages {first} to {last} are missing, from {missing[0]} on. "
+            + $"They were published from {earliest} to {latest} ms, "
+            + $"and the receiver ran from 0 to {receiver.StoppingAt - receiver.JoinedAt} ms.";
     }
 }
