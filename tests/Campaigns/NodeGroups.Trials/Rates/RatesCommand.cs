@@ -9,9 +9,8 @@ namespace NodeGroups.Trials;
 /// <summary>The trial <c>rates</c>: compares the rate of each strategy with that of a release.</summary>
 internal static class RatesCommand
 {
-    /// <summary>The part of the release's rate that a strategy has to reach. Less than a fifth is noise on a shared
-    /// machine.</summary>
-    private const double LeastRatio = 0.8;
+    /// <summary>Limits the time for a strategy whose streams vary too much for a precise ratio.</summary>
+    private const int RoundLimit = 40;
 
     private static readonly Option<string> s_program = Declare.Text(
         "--program",
@@ -26,7 +25,7 @@ internal static class RatesCommand
 
     private static readonly Option<int> s_nodes = Declare.Number("--nodes", "The number of nodes.", 50, 2, 200);
     private static readonly Option<int> s_publishers = Declare.Number("--publishers", "How many of them publish.", 1, 1, 200);
-    private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The streams of each version.", 8, 1, 100);
+    private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The fewest streams of each version.", 8, 1, 100);
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "How long a stream lasts.", 3, 600);
 
     public static Experiment Command { get; } = new(
@@ -37,9 +36,9 @@ internal static class RatesCommand
     {
         Details = """
             Each version has its nodes in one process, over TCP on loopback. In turns, each publishes messages of 64 bytes as
-            fast as it may. The table has the best stream of each, because other programs only ever slow one down. Copies,
-            other messages and packets are those of one delivery today. The exit code is 1 if a message is missing today, or
-            a strategy reaches less than 0.8 of the release's rate.
+            fast as it may. A strategy whose streams vary gets up to 40 of them, until the ratio of the mean rates has a
+            standard error of 0.08. Copies, other messages and packets are those of one delivery in today's best stream.
+            The exit code is 1 if a message is missing today, or a strategy reaches less than 0.8 of the release's rate.
             """,
     };
 
@@ -54,8 +53,9 @@ internal static class RatesCommand
 
         using RunningProgram today = Start(arguments.GetRequiredValue(s_program), nodes);
         using RunningProgram released = Start(arguments.GetRequiredValue(s_from), nodes);
-        output.WriteLine("| Strategy | Deliveries a second | The release | Ratio | Copies | Other messages | Packets |");
-        output.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
+        output.WriteLine("| Strategy | Mean deliveries per second | The release | Ratio | Streams "
+            + "| Best stream | Copies | Other messages | Packets |");
+        output.WriteLine("| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
         bool isMet = true;
         string chosen = arguments.GetRequiredValue(s_strategy);
         foreach (string strategy in chosen == "all" ? GossipStrategies.Names : [chosen])
@@ -75,21 +75,21 @@ internal static class RatesCommand
     private static async Task<bool> CompareAsync(RunningProgram today, RunningProgram released, string load, int rounds, TextWriter output)
     {
         List<StreamFigures> ours = [];
-        List<StreamFigures> theirs = [];
-        for (int round = 0; round < rounds; round++)
+        RateComparison rates = new();
+        while (rates.Rounds < rounds || (rates.Rounds < RoundLimit && !rates.IsPrecise))
         {
             ours.Add(await MeasureAsync(today, load));
-            theirs.Add(await MeasureAsync(released, load));
+            rates.Add(ours[^1].Rate, (await MeasureAsync(released, load)).Rate);
         }
 
         StreamFigures best = ours.MaxBy(static stream => stream.Rate)!;
-        double releasedRate = theirs.Max(static stream => stream.Rate);
-        bool isMet = best.Rate >= LeastRatio * releasedRate && ours.TrueForAll(static stream => stream.Missing == 0);
+        bool isMet = !rates.IsSlower && ours.TrueForAll(static stream => stream.Missing == 0);
         string emphasis = isMet ? string.Empty : "**";
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"| `{load.Split(' ')[0]}` | {best.Rate:N0} | {releasedRate:N0} | {emphasis}{best.Rate / releasedRate:F2}{emphasis} "
-            + $"| {best.Payloads:F2} | {best.Controls:F3} | {best.Packets:F3} |"));
+            $"| `{load.Split(' ')[0]}` | {rates.TodayMean:N0} | {rates.ReleasedMean:N0} "
+            + $"| {emphasis}{rates.Ratio:F2}{emphasis} | {rates.Rounds} "
+            + $"| {best.Rate:N0} | {best.Payloads:F2} | {best.Controls:F3} | {best.Packets:F3} |"));
         return isMet;
     }
 
