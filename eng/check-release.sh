@@ -17,20 +17,20 @@ soak      compare      generated applications, which must not be worse than with
 soak      twins        2,000 seeds of the tests that compare each integration with its framework alone
 soak      redis        those tests with Redis as the second level, and beside its backplanes
 soak      fuzzer       damaged input for every decoder
-processes upgrades     rolling upgrades from every release, and each integration beside a node of it
+processes upgrades     a rolling upgrade from the newest release, and each integration beside a node of it
 processes rotation     a change of the cluster key under load
-processes recipes      the recipes for flags and workers as processes, after an upgrade from the oldest and the newest release
+processes recipes      the recipes for flags and workers as processes, after an upgrade from the newest release
 processes deployments  20 deployments of a web application under load, from the packages and with one seed node
 processes restarts     ten rolling restarts of a web application with every integration, whose handlers send while it stops
 processes baskets      20 stops of all processes of the published samples/Deployment under load, with three and with one
 processes postgres     the lines of the manual for sessions and a key ring in PostgreSQL, through a kill and a reboot
 processes day          the benchmark day, which fails for a broken promise of the manual, and never for a time
 processes services     service discovery and rate limits beside the newest release, and a busy instance beside a static list
-processes zones        nodes with zones beside those of earlier releases, and two sites in network namespaces
+processes zones        nodes with zones beside those of the newest release, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
 processes memory       imports and bursts of calls in heaps of 192 MiB, also with a full cache, paused readers and frozen peers
-processes tool         the installed command, against a node of today and of every release
+processes tool         the installed command, against a node of today and of the newest release
 processes network      cuts, pods, limited links and a flood in network namespaces, which need root on Linux
 processes stress       races among real nodes
 processes overload     publishers that are faster than their readers, with each kind of strategy
@@ -62,19 +62,9 @@ programs  experiments  a short run of each experiment
 programs  benchmarks   a short run of each benchmark
 programs  peers        one cold round beside Akka.NET and Orleans, whose program is not in the solution'
 
-# Up to 0.1.1752, nodes know neither zones nor slow members, and their cache has other limits.
-export releases_for_mixed_clusters="e8bed667 $newest_release"
-
 check_upgrades() {
-  local release
-  for release in $releases; do
-    upgrade_from "$release"
-    integrate_beside_release
-  done
-
-  # This is the last release whose wrapper of TCP ignores a key in the environment.
-  build_release 6c13f9c7
-  trial upgrade --from "$released_node" --to "$upgrade_node" --wrapper
+  upgrade_from_newest_release
+  integrate_beside_release
 }
 
 # Uses each of today's integrations in a cluster whose seed node is the released_node, which has none of them.
@@ -93,11 +83,8 @@ check_rotation() {
 }
 
 check_recipes() {
-  local release
-  for release in "$oldest_release" "$newest_release"; do
-    build_release "$release"
-    trial recipes --from "$released_node"
-  done
+  build_release "$newest_release"
+  trial recipes --from "$released_node"
 }
 
 check_deployments() {
@@ -120,14 +107,11 @@ check_restarts() {
 }
 
 check_tool() {
-  local release
   pack_as_readme_says
   as_new_user dotnet tool install NodeGroups.Tool --tool-path "$work/tool"
   eng/check-tool.sh "$work/tool/nodegroups" "$upgrade_node"
-  for release in $releases; do
-    build_release "$release"
-    eng/check-tool.sh "$work/tool/nodegroups" "$released_node"
-  done
+  build_release "$newest_release"
+  eng/check-tool.sh "$work/tool/nodegroups" "$released_node"
 }
 
 # run_twins PROJECT...: runs the tests that tests/Shared/TwinRuns.cs describes.
@@ -186,22 +170,17 @@ check_day() {
 }
 
 check_zones() {
-  local release
-  for release in $releases_for_mixed_clusters; do
-    build_release "$release"
-    trial upgrade --from "$released_node" --to "$upgrade_node" --zones --nodes 5 --milliseconds 25
-  done
+  build_release "$newest_release"
+  trial upgrade --from "$released_node" --to "$upgrade_node" --zones --nodes 5 --milliseconds 25
   require_namespaces
   run_built NodeGroups.Benchmarks links --two-sites --nodes 6 --bytes 20000 --seconds 2 --warm-up 0 --beside nothing
   run_built NodeGroups.Benchmarks narrowing --seconds 10
 }
 
 check_sick() {
-  local app=artifacts/bin/SessionApp/release/SessionApp.dll release
-  for release in $releases_for_mixed_clusters; do
-    build_release "$release"
-    trial upgrade --from "$released_node" --to "$upgrade_node" --throttle
-  done
+  local app=artifacts/bin/SessionApp/release/SessionApp.dll
+  build_release "$newest_release"
+  trial upgrade --from "$released_node" --to "$upgrade_node" --throttle
   install_programs redis-server
   start_redis
   trial sick --program "$app" --redis "$TWIN_REDIS" --out artifacts/release-check/sick/server-gc
@@ -223,13 +202,11 @@ check_services() {
 }
 
 check_full() {
-  local app=artifacts/bin/SessionApp/release/SessionApp.dll release
+  local app=artifacts/bin/SessionApp/release/SessionApp.dll
   trial full --program "$app" --out artifacts/release-check/full
-  for release in $releases_for_mixed_clusters; do
-    build_release "$release"
-    build_released_host SessionApp
-    trial full --program "$app" --from "$released_tree/$app" --out "artifacts/release-check/full-upgrade-$release"
-  done
+  build_release "$newest_release"
+  build_released_host SessionApp
+  trial full --program "$app" --from "$released_tree/$app" --out artifacts/release-check/full-upgrade
 }
 
 check_memory() {

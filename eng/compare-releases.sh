@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs generated applications with two versions, and exits with 1 if the candidate is worse in any of them.
 # Usage: eng/compare-releases.sh [--candidate COMMIT] [--baseline COMMIT] [--seeds A..B] [--minutes N]
-# By default, it compares the working tree with the newest release for about ten minutes. Versions before 0.1.2109 lack
-# too much of the test cluster. With --minutes, no further seeds start after that time.
+# By default, it compares the working tree with the newest release for about ten minutes. Older releases are not
+# supported. With --minutes, no further seeds start after that time.
 # shellcheck disable=SC2154 # eng/steps.sh sets the variables
 cd "$(dirname "$0")/.." || exit 2
 source eng/stages.sh
@@ -18,12 +18,10 @@ refuse() {
 build_against() {
   local commit
   commit=$(git rev-parse --quiet --verify --short=8 "$1^{commit}") || refuse "There is no commit '$1'."
-  git merge-base --is-ancestor "$oldest_compared_release" "$commit" || refuse "'$1' is older than 0.1.2109."
   { build_release "$commit" && build_released_host ComparedApp; } >"$log" 2>&1 || refuse "$(cat "$log")"
   echo "$released_tree/$compared_app"
 }
 
-oldest_compared_release=ba2a7f27
 candidate='' baseline=$newest_release repeat=eng/compare-releases.sh seeds=1..250 limit=()
 while [ $# -gt 0 ]; do
   case $1:${2-} in
