@@ -1,21 +1,12 @@
-// The application of eng/compare-releases.sh, which builds it against two versions. It compiles against 0.1.2109.
-//   ComparedApp                         prints the operations of this version, and "small-heap" if it can limit a heap
-//   ComparedApp FILE OPERATIONS RUN...  appends a line of JSON to FILE for each SCENARIO:VARIANT[:small-heap]
+// The application of eng/compare-releases.sh. It also compiles against the newest release.
+//   ComparedApp FILE RUN...  appends a line of JSON to FILE for each SCENARIO:VARIANT[:small-heap]
 using System.Globalization;
 using System.Text.Json;
 using NodeGroups.ComparedApp;
 using NodeGroups.Testing;
 
-if (args is not [string file, string operations, .. string[] runs])
-{
-    IEnumerable<string> known = Workload.Factories.Keys.Select(static operation => operation.ToString());
-    Console.WriteLine(string.Join(',', ScenarioRun.HasHeapLimit ? known.Append(RunId.SmallHeap) : known));
-    return;
-}
-
-Job job =
-    new(file, [.. operations.Split(',').Where(static name => name != RunId.SmallHeap).Select(Enum.Parse<Operation>)]);
-int[] seeds = [.. runs.Select(static run => RunId.Parse(run).ToSeed())];
+Job job = new(args[0]);
+int[] seeds = [.. args.Skip(1).Select(static run => RunId.Parse(run).ToSeed())];
 while (seeds.Length > 0)
 {
     try
@@ -35,8 +26,7 @@ while (seeds.Length > 0)
 /// else.</summary>
 internal readonly record struct RunId(int Scenario, int Variant, bool HasSmallHeap)
 {
-    public const string SmallHeap = "small-heap";
-
+    private const string SmallHeap = "small-heap";
     private const int Variants = 16;
 
     public static RunId Parse(string text)
@@ -52,13 +42,12 @@ internal readonly record struct RunId(int Scenario, int Variant, bool HasSmallHe
 }
 
 /// <param name="Output">The file of the results.</param>
-/// <param name="Operations">The operations that both versions have.</param>
-internal sealed record Job(string Output, Operation[] Operations)
+internal sealed record Job(string Output)
 {
     public async Task RunAsync(TestCluster cluster)
     {
         RunId id = RunId.FromSeed(cluster.Seed);
-        Scenario scenario = new(id.Scenario, Operations);
+        Scenario scenario = new(id.Scenario);
         if (cluster.Seed != 0 && (scenario.FitsSmallHeap || !id.HasSmallHeap))
         {
             Write(id, await new ScenarioRun(cluster, scenario, id.HasSmallHeap).RunAsync(), failure: null);
@@ -67,7 +56,7 @@ internal sealed record Job(string Output, Operation[] Operations)
 
     public void Write(RunId id, Dictionary<string, double> measures, string? failure)
     {
-        Scenario scenario = new(id.Scenario, Operations);
+        Scenario scenario = new(id.Scenario);
         var result = new
         {
             id.Scenario,

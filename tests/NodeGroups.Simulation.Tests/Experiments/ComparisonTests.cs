@@ -97,10 +97,7 @@ internal sealed class ComparisonTests
     private static async Task<List<Finding>> CompareAsync(Version baseline, Version candidate, params string[] intended)
     {
         Comparison comparison =
-            new(runs => RunAsync(baseline, runs), runs => RunAsync(candidate, runs), new IntendedDifferences(intended))
-            {
-                ComparesHeaps = true,
-            };
+            new(runs => RunAsync(baseline, runs), runs => RunAsync(candidate, runs), new IntendedDifferences(intended));
         return (await comparison.RunAsync([1])).Findings;
     }
 

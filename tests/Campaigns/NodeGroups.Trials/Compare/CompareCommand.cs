@@ -35,7 +35,7 @@ internal static class CompareCommand
     private static async Task<int> RunAsync(ParseResult arguments, TextWriter output, TextWriter error)
     {
         using EarlyEnd end = new(Timeout.InfiniteTimeSpan);
-        Comparison comparison = await CreateComparisonAsync(arguments, output, end.Token);
+        Comparison comparison = await CreateComparisonAsync(arguments, end.Token);
         ComparisonReport report = new(output, arguments.GetRequiredValue(s_repeat));
         int[] seeds = arguments.GetValue(s_seeds) is { Length: > 0 } given ? given : ParseSeeds("1..20");
         int batchSize =
@@ -52,34 +52,16 @@ internal static class CompareCommand
         return report.WriteSummary() ? 0 : 1;
     }
 
-    private static async Task<Comparison> CreateComparisonAsync(
-        ParseResult arguments, TextWriter output, CancellationToken end)
+    private static async Task<Comparison> CreateComparisonAsync(ParseResult arguments, CancellationToken end)
     {
         ComparedVersion candidate = new(arguments.GetRequiredValue(s_program));
         ComparedVersion baseline = new(arguments.GetRequiredValue(s_from));
-        string[] ofCandidate = await candidate.ListCapabilitiesAsync(end);
-        string[] common = [.. ofCandidate.Intersect(await baseline.ListCapabilitiesAsync(end))];
-        if (ofCandidate.Except([.. common, ComparedVersion.SmallHeap]).ToArray() is [_, ..] lacking)
-        {
-            output.WriteLine($"Left out, because the baseline lacks them: {string.Join(", ", lacking)}.");
-        }
-
-        bool comparesHeaps = ofCandidate.Contains(ComparedVersion.SmallHeap);
-        if (!comparesHeaps)
-        {
-            output.WriteLine(
-                "The comparison of heaps is skipped, because the candidate's test cluster cannot limit a heap.");
-        }
-
         string[] intended = arguments.GetValue(s_intended) is { } file ? await File.ReadAllLinesAsync(file, end) : [];
         return new Comparison(
-            runs =>
-                baseline.RunAsync(
-                    common,
-                    runs,
-                    end), runs => candidate.RunAsync(common, runs, end), new IntendedDifferences(intended))
+            runs => baseline.RunAsync(runs, end),
+            runs => candidate.RunAsync(runs, end),
+            new IntendedDifferences(intended))
         {
-            ComparesHeaps = comparesHeaps,
             VariesChoices = arguments.GetValue(s_program) == arguments.GetValue(s_from),
         };
     }

@@ -9,13 +9,8 @@ internal sealed class ComparedVersion(string path)
 {
     public const string SmallHeap = "small-heap";
 
-    /// <summary>Returns the names of its operations, and <see cref="SmallHeap"/> if its test cluster can limit a
-    /// heap.</summary>
-    public async Task<string[]> ListCapabilitiesAsync(CancellationToken cancellationToken) =>
-        (await RunProgramAsync([], cancellationToken)).Split(',');
-
     /// <summary>Runs scenarios in one process. Those that do not fit a small heap have no result with one.</summary>
-    public async Task<RunResult[]> RunAsync(string[] capabilities, string[] runs, CancellationToken cancellationToken)
+    public async Task<RunResult[]> RunAsync(string[] runs, CancellationToken cancellationToken)
     {
         if (runs.Length == 0)
         {
@@ -25,7 +20,7 @@ internal sealed class ComparedVersion(string path)
         string file = Path.GetTempFileName();
         try
         {
-            await RunProgramAsync([file, string.Join(',', capabilities), .. runs], cancellationToken);
+            await RunProgramAsync([file, .. runs], cancellationToken);
             return Array.ConvertAll(
                 await File.ReadAllLinesAsync(file, cancellationToken), static line =>
                     JsonSerializer.Deserialize<RunResult>(line)!);
@@ -36,14 +31,15 @@ internal sealed class ComparedVersion(string path)
         }
     }
 
-    private async Task<string> RunProgramAsync(string[] arguments, CancellationToken cancellationToken)
+    private async Task RunProgramAsync(string[] arguments, CancellationToken cancellationToken)
     {
         using RunningProgram program = File.Exists(path)
             ? new(new ProcessStartInfo("dotnet", [path, .. arguments]))
             : throw new UsageException($"There is no program {path}.");
         int exitCode = await program.WaitForExitAsync(cancellationToken);
-        return exitCode == 0
-            ? string.Concat(program.Lines)
-            : throw new InvalidOperationException($"{path} has ended with the exit code {exitCode}.");
+        if (exitCode != 0)
+        {
+            throw new InvalidOperationException($"{path} has ended with the exit code {exitCode}.");
+        }
     }
 }

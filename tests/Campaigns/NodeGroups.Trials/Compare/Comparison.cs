@@ -24,8 +24,6 @@ internal sealed class Comparison(
     private readonly Lock _lock = new();
     private readonly Dictionary<(Question, string Measure), int> _confirmed = [];
 
-    public bool ComparesHeaps { get; init; }
-
     /// <summary>Gets whether the versions get different random choices. With the same, two similar versions have less
     /// noise to confirm, but one version would always equal itself.</summary>
     public bool VariesChoices { get; init; }
@@ -35,8 +33,7 @@ internal sealed class Comparison(
     /// versions.</returns>
     public async Task<(List<Finding> Findings, RunResult[] Broken)> RunAsync(int[] scenarios)
     {
-        Question[] questions =
-            [.. Enum.GetValues<Question>().Where(question => ComparesHeaps || question != Question.IsSmallHeapWorse)];
+        Question[] questions = Enum.GetValues<Question>();
         List<Check> open = [.. scenarios.SelectMany(_ => questions, static (one, asked) => new Check(one, asked))];
         List<RunResult> baseline = [];
         List<RunResult> candidate = [];

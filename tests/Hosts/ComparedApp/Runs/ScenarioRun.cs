@@ -16,14 +16,13 @@ internal sealed class ScenarioRun(TestCluster cluster, Scenario scenario, bool h
     private static readonly string[] s_groups = ["all", "live", "defined"];
     private static readonly string[] s_keys = [.. Enumerable.Range(0, 100).Select(static key => $"key{key}")];
 
-    /// <summary>The only internal member that this program uses. Releases up to 0.1.2487 lack it.</summary>
-    private static readonly PropertyInfo? s_heapLimit =
-        typeof(TestHostSetup).GetProperty("HeapLimit", BindingFlags.Instance | BindingFlags.NonPublic);
+    /// <summary>The only internal member that this program uses.</summary>
+    private static readonly PropertyInfo s_heapLimit =
+        typeof(TestHostSetup).GetProperty("HeapLimit", BindingFlags.Instance | BindingFlags.NonPublic)
+        ?? throw new MissingMemberException(nameof(TestHostSetup), "HeapLimit");
 
     private LoadDriver[] _drivers = [];
     private double _start = double.PositiveInfinity;
-
-    public static bool HasHeapLimit => s_heapLimit is not null;
 
     public Scenario Scenario => scenario;
 
@@ -97,7 +96,7 @@ internal sealed class ScenarioRun(TestCluster cluster, Scenario scenario, bool h
         TestHostSetup setup = new() { Address = Instance.AddressOf(member), Zone = $"zone{member % scenario.Zones}" };
         if (hasSmallHeap)
         {
-            s_heapLimit!.SetValue(setup, (long)Scenario.SmallHeap);
+            s_heapLimit.SetValue(setup, (long)Scenario.SmallHeap);
         }
 
         await (earlier is null ? Task.CompletedTask : cluster.RestartAsync(earlier));

@@ -30,10 +30,7 @@ internal sealed class Scenario
 
     public const int SmallHeap = 192 << 20;
 
-    /// <param name="seed">The seed.</param>
-    /// <param name="available">The operations to keep. Loads of other operations are drawn, too, and then left
-    /// out.</param>
-    public Scenario(int seed, Operation[] available)
+    public Scenario(int seed)
     {
         Dice dice = new(seed);
         bool hasStream = dice.OneIn(4);
@@ -50,14 +47,13 @@ internal sealed class Scenario
 
         int count = 1 + dice.Below(3);
         LoadGenerator generator = new(dice, this, count);
-        Load[] loads = hasStream
+        Loads = hasStream
             ? [generator.DrawStream()]
             : [.. Enumerable.Range(0, count).Select(_ => generator.Draw()).DistinctBy(static load => load.Operation)];
-        Loads = Array.FindAll(loads, load => available.Contains(load.Operation));
 
         Incident = DrawIncident(dice, hasStream);
         Duration = Incident is Incident.Starve or Incident.Lag ? dice.Demanding(0.05, 2) : dice.Demanding(1, 12);
-        Load busy = dice.Choose(loads);
+        Load busy = dice.Choose(Loads);
         IncidentAt = DrawTime(dice, busy);
         Victims = DrawVictims(dice, busy);
         if (hasStream ? !dice.OneIn(4) : dice.OneIn(4))

@@ -20,11 +20,9 @@ internal abstract class Workload(ScenarioRun run, Load load)
         [Operation.OwnedWork] = static (run, load) => new OwnedKeys(run, load),
         [Operation.DistributedCache] = static (run, load) => new CacheWrites(run, load),
         [Operation.HybridCache] = static (run, load) => new HybridRemovals(run, load),
-#if SINCE_2338
         [Operation.OutputCache] = static (run, load) => new PageEvictions(run, load),
         [Operation.RateLimit] = static (run, load) => new LimitedRequests(run, load),
         [Operation.Discovery] = static (run, load) => new Lookups(run, load),
-#endif
     };
 
     /// <summary>Gets the part of an operation's time that the application's own code takes.</summary>
