@@ -1,5 +1,5 @@
 // The application of the trial "services". It offers the service "catalog", calls it, and has a rate limit. It also
-// compiles against 0.1.2338.
+// compiles against the newest release.
 //   --OnlyCalls true   offers nothing
 using System.Diagnostics;
 using NodeGroups;

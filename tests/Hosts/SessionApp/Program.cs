@@ -1,5 +1,6 @@
 // The application of the trials "sick", "full" and "memory". Its users count in their sessions, two of its pages make it
-// sick, one fills its cache, and others run an import or a burst of calls. It also compiles against 0.1.1752.
+// sick, one fills its cache, and others run an import or a burst of calls. It also compiles against the newest
+// release.
 //   --Folder FOLDER    a folder of all instances, for the keys of the cookies
 //   --Redis ADDRESS    keeps the sessions in Redis, and has no node
 //   --WithoutCache true has a node without the distributed cache

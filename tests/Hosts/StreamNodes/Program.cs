@@ -1,5 +1,5 @@
-// Nodes in one process, which measure streams for the trial "rates". The program is built against the released versions
-// since 0.1.1752, too, so it uses only what those have.
+// Nodes in one process, which measure streams for the trial "rates". The program is built against the newest release,
+// too, so it uses only what that has.
 //   StreamNodes NODES    follows lines of input, "STRATEGY PUBLISHERS SECONDS", and answers each with a line of JSON
 using System.Globalization;
 using System.Text.Json;

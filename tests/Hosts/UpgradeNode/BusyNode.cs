@@ -6,8 +6,7 @@ using System.Text.Json;
 
 namespace NodeGroups.UpgradeHost;
 
-/// <summary>A node that calls, publishes and listens until it is stopped. Later versions also write shared
-/// values.</summary>
+/// <summary>A node that calls, publishes, listens and writes shared values until it is stopped.</summary>
 internal sealed class BusyNode : IAsyncDisposable
 {
     private static readonly RpcMethod<int, int> s_echo = RpcMethod.Create<int, int>("upgrade.echo");
@@ -55,14 +54,7 @@ internal sealed class BusyNode : IAsyncDisposable
     public static void Configure(NodeOptions options, string name, string[] seeds)
     {
         options.Name = name;
-
-        // 0.1.1752 and older have no such option.
-        typeof(NodeOptions).GetProperty("Zone")?.SetValue(options, s_zone);
-        if (Environment.GetEnvironmentVariable("UPGRADE_WRAPS_TCP") == "true")
-        {
-            options.TransportFactory = new TcpWrapper();
-        }
-
+        options.Zone = s_zone;
         foreach (string seed in seeds)
         {
             options.Seeds.Add(NodeAddress.Parse(seed));
@@ -145,14 +137,9 @@ internal sealed class BusyNode : IAsyncDisposable
     private async Task WorkAsync()
     {
         await _node.All.WaitForMembersAsync(s_members);
-#if CAPABILITIES
         await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync(), WriteAsync());
-#else
-        await Task.WhenAll(CallAsync(), CallAsync(), PublishAsync());
-#endif
     }
 
-#if CAPABILITIES
     // Each node counts up under its name, and tags itself once it has begun. A joining node must find all those counts.
     private async Task WriteAsync()
     {
@@ -170,7 +157,6 @@ internal sealed class BusyNode : IAsyncDisposable
             await PauseAsync(10 * s_pause);
         }
     }
-#endif
 
     // The pauses set the load: at most 200 calls and 50 messages a second from each node, unless UPGRADE_PAUSE is
     // longer.

@@ -1,25 +1,22 @@
-// Nodes of a cluster whose versions are mixed. The program is built against the released versions, too, so it uses only
-// what those have. Each node prints its address and id when it has started, and what it saw when it has left.
+// Nodes of a cluster whose versions are mixed. The program is built against the newest release, too, so it uses only
+// what that has. Each node prints its address and id when it has started, and what it saw when it has left.
 //   nodegroups-upgradenode NAME [SEED...]    runs one node until the input ends
 //   nodegroups-upgradenode --many            follows lines of input: "start NAME [SEED...]" and "stop NAME"
-//   nodegroups-upgradenode --capabilities    prints those that this version can check, one on each line
+//   nodegroups-upgradenode --capabilities    prints the capabilities that it checks, one on each line
 // With UPGRADE_DATA_FOLDER, the one node also uses those capabilities, and answers each line of input, a CheckRequest.
-// UPGRADE_CAPABILITIES lists those that both versions have, with commas between them.
 using NodeGroups.UpgradeHost;
 
 if (args is ["--capabilities"])
 {
-    Array.ForEach(BuiltChecks.List(), Console.WriteLine);
+    Array.ForEach(Enum.GetNames<Capability>(), Console.WriteLine);
     return;
 }
 
-#if CAPABILITIES
 if (Environment.GetEnvironmentVariable("UPGRADE_DATA_FOLDER") is { Length: > 0 } dataFolder)
 {
     await WebInstance.RunAsync(args[0], args[1..], dataFolder);
     return;
 }
-#endif
 
 if (args is not ["--many"])
 {

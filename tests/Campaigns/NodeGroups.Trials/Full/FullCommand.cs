@@ -12,7 +12,7 @@ internal static class FullCommand
     /// <summary>More than the heap holds.</summary>
     private const int FirstPages = (200 << 20) / CrawledSite.PageBytes;
 
-    /// <summary>A little more than the default limit of 0.1.1752, which is 128 MiB in any heap.</summary>
+    /// <summary>More than the cache's default limit in this heap.</summary>
     private const int PagesBeforeUpgrade = (132 << 20) / CrawledSite.PageBytes;
 
     private static readonly Option<string> s_program = Declare.Text(
@@ -22,7 +22,7 @@ internal static class FullCommand
         isRequired: true);
 
     private static readonly Option<string> s_from = Declare.Text(
-        "--from", "The path of a SessionApp.dll of an earlier release. The trial then upgrades a full cache from that.");
+        "--from", "The path of a SessionApp.dll of a release. The trial then upgrades a full cache from that.");
 
     private static readonly Option<string> s_out = Declare.Text("--out", "A folder for the log of each process.");
 
@@ -96,7 +96,7 @@ internal static class FullCommand
         }
     }
 
-    /// <summary>The release does not keep entries in use, so the users sign in last, and wait.</summary>
+    /// <summary>The users sign in when the cache is full, and are idle during the upgrade.</summary>
     private static async Task UpgradeAsync(SessionFarm farm, CrawledSite site, string program, CancellationToken end)
     {
         await site.CrawlAsync(() => site.Pages < PagesBeforeUpgrade);

@@ -140,7 +140,7 @@ internal sealed class RecipeCluster(
         string name = $"{prefix}-{number - first + 1}";
         string anyPort = $"{(network is null ? "127.0.0.1" : HostNetwork.AddressOf(number))}:0";
 
-        // An upgrade joins through released nodes, which cannot supply values: the instance has to find one that can.
+        // An upgrade joins through the released nodes, for as long as one of them runs.
         string[] seeds = _released.Count > 0 ? [.. _released.Select(node => node.Address)] : [.. _addresses.Values];
         string[] joining = seeds.Length > 0 ? [$"--NodeGroups:Seeds={string.Join(',', seeds)}"] : [];
         ProcessStartInfo start = recipe.Prepare(

@@ -11,14 +11,10 @@ internal sealed class CapabilityRun(string[] capabilities, int atATime) : IDispo
 
     public IReadOnlyList<string> Capabilities => capabilities;
 
-    /// <summary>Creates a run, or returns null if the programs have no capability in common.</summary>
-    public static async Task<CapabilityRun?> CreateAsync(
-        string from, string to, int atATime, CancellationToken cancellationToken)
-    {
-        string[] ofFirst = await UpgradeNode.ListCapabilitiesAsync(from, cancellationToken);
-        string[] common = [.. ofFirst.Intersect(await UpgradeNode.ListCapabilitiesAsync(to, cancellationToken))];
-        return common.Length == 0 ? null : new CapabilityRun(common, atATime);
-    }
+    /// <summary>Creates a run in which both versions must use every capability that a program lists.</summary>
+    public static async Task<CapabilityRun> CreateAsync(
+        string program, int atATime, CancellationToken cancellationToken) =>
+        new(await UpgradeNode.ListCapabilitiesAsync(program, cancellationToken), atATime);
 
     /// <summary>Returns the data folder of a node, by its place in the order of starts. The node that it replaces still
     /// runs, so it inherits the folder of the one before that.</summary>

@@ -42,15 +42,12 @@ internal static class UpgradeCommand
         Declare.Flag("--throttle", "Let one node at a time run for only a small part of the time. It needs Linux or macOS.");
 
     private static readonly Option<bool> s_zones = Declare.Flag(
-        "--zones", "Put the nodes that have the option into two zones, and let all publish some large messages.");
-
-    private static readonly Option<bool> s_wrapper = Declare.Flag(
-        "--wrapper", "Wrap TCP, give the key in the environment, and follow the two upgrade steps for wrappers.");
+        "--zones", "Put the nodes into two zones, and let all publish some large messages.");
 
     public static Experiment Command { get; } = new(
         "upgrade",
         "Replaces nodes of one version by those of another under load.",
-        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay, s_throttle, s_zones, s_wrapper],
+        [s_from, s_to, s_nodes, s_pause, s_strategy, s_milliseconds, s_oneWay, s_throttle, s_zones],
         RunAsync)
     {
         Details = """
@@ -58,9 +55,9 @@ internal static class UpgradeCommand
             call or a message was lost, or if a member was declared dead. Above 20 nodes, those of one version share a
             process.
 
-            Up to 20 nodes of 0.1.1443 or later also use channels, a SignalR hub, both caches, owners, shared values and
-            data folders. Those of 0.1.1752 or later use the distributed cache, too, and have only a seeds folder to
-            find each other. The exit code is also 1 if one of these fails, or carries nothing between the versions.
+            Up to 20 nodes also use channels, a SignalR hub, both caches, the distributed cache, owners, shared values
+            and data folders, and have only a seeds folder to find each other. The exit code is also 1 if one of these
+            fails, or carries nothing between the versions.
 
             With --throttle, the sick node is the last one of a version, until just before it is replaced. So one of
             each version is sick while nodes of the other start and stop.
@@ -79,22 +76,19 @@ internal static class UpgradeCommand
         bool isOneWay = arguments.GetValue(s_oneWay);
         bool throttles = arguments.GetValue(s_throttle);
         bool hasZones = arguments.GetValue(s_zones);
-        bool wrapsTcp = arguments.GetValue(s_wrapper);
-        if (count > FewNodes && Array.Find([s_throttle, s_zones, s_wrapper], arguments.GetValue) is { } option)
+        if (count > FewNodes && Array.Find([s_throttle, s_zones], arguments.GetValue) is { } option)
         {
             throw new UsageException($"{option.Name} needs a process for each node, and so at most {FewNodes} nodes.");
         }
 
         using CancellationTokenSource limit = new(s_limit + (s_limitPerNode * count));
-        using CapabilityRun? capabilities = count > FewNodes || hasZones || wrapsTcp
+        using CapabilityRun? capabilities = count > FewNodes || hasZones
             ? null
-            : await CapabilityRun.CreateAsync(from, to, count, limit.Token);
-        string key = ClusterSecurity.CreateKey();
+            : await CapabilityRun.CreateAsync(to, count, limit.Token);
         (string, string)[] variables =
         [
             ("UPGRADE_STRATEGY", arguments.GetValue(s_strategy) ?? ""),
             ("UPGRADE_PAUSE", $"{arguments.GetValue(s_milliseconds)}"),
-            ("UPGRADE_CAPABILITIES", string.Join(',', capabilities?.Capabilities ?? [])),
         ];
 
         List<UpgradeNode> all = [];
@@ -105,7 +99,7 @@ internal static class UpgradeCommand
         Throttle throttle = new();
         try
         {
-            string[] versions = isOneWay ? [from, to] : [from, to, wrapsTcp ? to : from];
+            string[] versions = isOneWay ? [from, to] : [from, to, from];
             for (int round = 0; round < versions.Length; round++)
             {
                 if (throttles && round > 0)
@@ -119,11 +113,10 @@ internal static class UpgradeCommand
                     string name = $"{(versions[round] == from ? "from" : "to")}{round}-{i}";
                     (string, string) folder = ("UPGRADE_DATA_FOLDER", capabilities?.FolderOf(all.Count) ?? "");
                     (string, string) zone = ("UPGRADE_ZONE", hasZones ? $"zone-{i % 2}" : "");
-                    (string, string)[] wrapper = wrapsTcp ? ListWrapperVariables(key, round) : [];
                     UpgradeNode started = shared.TryGetValue(versions[round], out RunningProgram? process)
                         ? await UpgradeNode.StartAsync(process, name, running.TakeLast(Seeds))
                         : await UpgradeNode.StartAsync(
-                            versions[round], name, running.TakeLast(Seeds), [.. variables, folder, zone, .. wrapper]);
+                            versions[round], name, running.TakeLast(Seeds), [.. variables, folder, zone]);
                     all.Add(started);
                     running.Add(started);
                     Task paused = Task.Delay(TimeSpan.FromSeconds(pause), limit.Token);
@@ -186,12 +179,4 @@ internal static class UpgradeCommand
             return found.Count == 0;
         }
     }
-
-    /// <summary>The first round has the released nodes, and the next two are the upgrade steps.</summary>
-    private static (string, string)[] ListWrapperVariables(string key, int round) =>
-    [
-        ("UPGRADE_WRAPS_TCP", "true"),
-        ("NODEGROUPS_KEY", key),
-        ("NODEGROUPS_ALLOW_INSECURE_PEERS", round == 1 ? "true" : "false"),
-    ];
 }

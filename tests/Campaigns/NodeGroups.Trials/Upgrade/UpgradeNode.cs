@@ -33,7 +33,7 @@ internal sealed class UpgradeNode : IDisposable
     /// <summary>What it had seen of each capability at the latest check.</summary>
     public Dictionary<string, CapabilityFindings> Findings { get; private set; } = [];
 
-    /// <summary>Returns the capabilities that a program can check: none for 0.1.1067 or older.</summary>
+    /// <summary>Returns the capabilities that a program checks.</summary>
     public static async Task<string[]> ListCapabilitiesAsync(string program, CancellationToken cancellationToken)
     {
         using RunningProgram process = Launch([program, "--capabilities"], []);

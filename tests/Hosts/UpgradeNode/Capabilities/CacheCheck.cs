@@ -50,7 +50,7 @@ internal abstract class CacheCheck(string self) : CapabilityCheck
             {
                 await WaitForAsync($"the invalidation of '{key}'", async () => !await ContainsAsync(key), limit);
 
-                // A cache of 0.1.1443 may clear itself when its node is suspected. That is no error, but proves nothing.
+                // A cache clears itself if it may have missed an invalidation. That is no error, but proves nothing.
                 if (await ContainsAsync(ControlKey(request)))
                 {
                     Findings.RecordReceived(peer);

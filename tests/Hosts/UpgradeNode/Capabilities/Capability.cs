@@ -10,8 +10,6 @@ internal enum Capability
     Owners,
     Values,
     DataFolder,
-#if SINCE_1752
     DistributedCache,
     SeedsFolder,
-#endif
 }

@@ -25,28 +25,19 @@ internal static class WebInstance
         await folderCheck.ReadAloneAsync();
         await app.StartAsync();
 
+        string sharedFolder = Path.GetDirectoryName(dataFolder)!;
         Dictionary<Capability, CapabilityCheck> checks = new()
         {
             [Capability.Channels] = new ChannelCheck(node),
             [Capability.Hubs] = new HubCheck(node, app),
             [Capability.HybridCache] = new HybridCacheCheck(name, app.Services.GetRequiredService<HybridCache>()),
             [Capability.FusionCache] = new FusionCacheCheck(name, app.Services.GetRequiredService<IFusionCache>()),
-            [Capability.Owners] = new OwnerCheck(node, Path.GetDirectoryName(dataFolder)!),
+            [Capability.Owners] = new OwnerCheck(node, sharedFolder),
             [Capability.Values] = new ValueCheck(node),
             [Capability.DataFolder] = folderCheck,
+            [Capability.DistributedCache] = new DistributedCacheCheck(name, app.Services, sharedFolder),
+            [Capability.SeedsFolder] = new SeedsFolderCheck(node),
         };
-#if SINCE_1752
-        if (IsInBothVersions(Capability.DistributedCache))
-        {
-            checks[Capability.DistributedCache] =
-                new DistributedCacheCheck(name, app.Services, Path.GetDirectoryName(dataFolder)!);
-        }
-
-        if (IsInBothVersions(Capability.SeedsFolder))
-        {
-            checks[Capability.SeedsFolder] = new SeedsFolderCheck(node);
-        }
-#endif
 
         await using BusyNode busy = await BusyNode.StartAsync(node, StopAsync);
         await Task.WhenAll(checks.Values.Select(check => check.StartAsync()));
@@ -73,33 +64,18 @@ internal static class WebInstance
         {
             BusyNode.Configure(options, name, seeds);
             options.DataFolder = dataFolder;
-#if SINCE_1752
-            if (IsInBothVersions(Capability.SeedsFolder))
-            {
-                SeedsFolderCheck.Configure(options, Path.GetDirectoryName(dataFolder)!);
-            }
-#endif
+            SeedsFolderCheck.Configure(options, Path.GetDirectoryName(dataFolder)!);
         });
         builder.Services.AddSingleton<IUserIdProvider, NodeNameAsUser>();
         builder.Services.AddSignalR().AddNodeGroups();
         builder.Services.AddHybridCache().AddNodeGroups();
         builder.Services.AddFusionCache().WithNodeGroupsBackplane();
-#if SINCE_1752
-        if (IsInBothVersions(Capability.DistributedCache))
-        {
-            DistributedCacheCheck.AddCache(builder.Services);
-        }
-#endif
+        DistributedCacheCheck.AddCache(builder.Services);
 
         WebApplication app = builder.Build();
         app.MapHub<UpgradeHub>(UpgradeHub.Path);
         return app;
     }
-
-#if SINCE_1752
-    private static bool IsInBothVersions(Capability capability) =>
-        (Environment.GetEnvironmentVariable("UPGRADE_CAPABILITIES") ?? "").Split(',').Contains(capability.ToString());
-#endif
 
     private static async Task AnswerRequestsAsync(Dictionary<Capability, CapabilityCheck> checks)
     {
