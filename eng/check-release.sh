@@ -37,8 +37,8 @@ processes overload     publishers that are faster than their readers, with each 
 processes rates        the rate of each strategy among 50 nodes, beside that of the newest release
 processes orphans      the children of a killed parent
 processes together     ten processes with the same settings, which start at one moment
-packages  install      the commands and programs of the README, in new projects
-packages  api          the assemblies beside those of the newest release
+packages  install      the commands and programs of the README, in new projects, and the exact dependency of the simulator
+packages  released     the samples and examples of the newest release against the working tree, also the Aspire app host
 packages  native       the host, the cluster sample and an application with every integration as native programs
 packages  start        the methods that a web application compiles until it listens, with the line of the manual for a faster start
 packages  image        a copy of samples/Deployment as its README says, its Dockerfile without Docker, and the nginx of the manual
@@ -346,9 +346,8 @@ check_install() {
   follow_readme
 }
 
-check_api() {
-  build_release "$newest_release"
-  eng/check-compatibility.sh "$released_tree"
+check_released() {
+  build_released_programs --with-app-host
 }
 
 check_native() {

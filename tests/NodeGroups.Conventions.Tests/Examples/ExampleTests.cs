@@ -14,15 +14,30 @@ public sealed class ExampleTests
     [Test]
     public void Examples_should_compile()
     {
-        IEnumerable<string> errors = ManualExamples.Compilation.GetDiagnostics()
-            .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error)
-            .Select(diagnostic => diagnostic.ToString());
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(ListErrors(ManualExamples.Compilation), Is.Empty);
+            Assert.That(Names.Count(), Is.GreaterThan(10));
+            Assert.That(ManualExamples.Checks.Keys.Except(Names), Is.Empty, "checks of examples that do not exist");
+        }
+    }
+
+    [Test]
+    [Explicit("eng/check-released-programs.sh takes the release's manual from git, and then runs this test.")]
+    public void Examples_of_the_newest_release_should_compile()
+    {
+        const string Tree = "artifacts/released-programs/";
+        int blocks = Repository.Files([Tree], ".md")
+            .Where(page => !page.StartsWith($"{Tree}samples/", StringComparison.Ordinal))
+            .Sum(page => Repository.ReadLines(page).Count(line => line == "```csharp"));
+
+        Compilation compilation = ManualExamples.CompileFrom(Tree);
+        int examples = compilation.GetSymbolsWithName("Example", SymbolFilter.Type).Count();
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(errors, Is.Empty);
-            Assert.That(Names.Count(), Is.GreaterThan(10));
-            Assert.That(ManualExamples.Checks.Keys.Except(Names), Is.Empty, "checks of examples that do not exist");
+            Assert.That(ListErrors(compilation), Is.Empty);
+            Assert.That(examples, Is.EqualTo(blocks).And.GreaterThan(10), "compiled examples");
         }
     }
 
@@ -39,4 +54,8 @@ public sealed class ExampleTests
 
         Assert.That(exitCode, Is.Null.Or.EqualTo(NodeExitCode.Success));
     }
+
+    private static IEnumerable<string> ListErrors(Compilation compilation) => compilation.GetDiagnostics()
+        .Where(diagnostic => diagnostic.Severity == DiagnosticSeverity.Error)
+        .Select(diagnostic => diagnostic.ToString());
 }

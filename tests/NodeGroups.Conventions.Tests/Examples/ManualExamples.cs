@@ -20,7 +20,9 @@ internal static partial class ManualExamples
     private static readonly Lazy<CSharpCompilation> s_compilation = new(Compile);
     private static readonly Lazy<Assembly> s_assembly = new(Emit);
 
-    public static IReadOnlyDictionary<string, ManualExample> All { get; } = Find();
+    /// <summary>Gets today's examples. The tutorial shows whole programs, which eng/check-tutorial.sh runs.</summary>
+    public static IReadOnlyDictionary<string, ManualExample> All { get; } =
+        Find(ListPages(tree: "").Except(["docs/getting-started.md"]));
 
     /// <summary>Gets the statements that run after an example, with the line before them.</summary>
     public static IReadOnlyDictionary<string, (string Code, int Line)> Checks { get; } = ReadChecks();
@@ -30,12 +32,20 @@ internal static partial class ManualExamples
     public static ExampleProgram CreateProgram(string name) =>
         (ExampleProgram)s_assembly.Value.CreateInstance($"{NamespaceOf(name)}.Example")!;
 
-    private static Dictionary<string, ManualExample> Find()
+    /// <summary>Compiles the examples of another version, with its tutorial, against today's library.</summary>
+    /// <param name="tree">The path of that version's files, with a final slash.</param>
+    /// <remarks>The examples do not run, so they call the real classes instead of <see cref="ExampleStarter"/>.
+    /// </remarks>
+    public static CSharpCompilation CompileFrom(string tree) =>
+        Compile(Find(ListPages(tree)), StandIn().Replace(Repository.Read($"{tree}{Folder}/Examples.txt"), ""));
+
+    private static string[] ListPages(string tree) =>
+        [.. Repository.Files([$"{tree}docs"], ".md"), $"{tree}README.md", $"{tree}src/PACKAGE.md"];
+
+    private static Dictionary<string, ManualExample> Find(IEnumerable<string> pages)
     {
-        // The tutorial shows whole programs, which eng/check-tutorial.sh runs.
-        IEnumerable<string> pages = Repository.Files(["docs"], ".md").Except(["docs/getting-started.md"]);
         Dictionary<string, ManualExample> found = [];
-        foreach (string page in pages.Concat(["README.md", "src/PACKAGE.md"]))
+        foreach (string page in pages)
         {
             string text = Repository.Read(page);
             foreach (Match block in Block().Matches(text))
@@ -60,10 +70,13 @@ internal static partial class ManualExamples
             check => (check.Groups["code"].Value, text.AsSpan(0, check.Groups["code"].Index).Count('\n') + 1));
     }
 
-    private static CSharpCompilation Compile() => CSharpCompilation.Create(
+    private static CSharpCompilation Compile() => Compile(All, Repository.Read($"{Folder}/Examples.txt"));
+
+    private static CSharpCompilation Compile(
+        IReadOnlyDictionary<string, ManualExample> examples, string names) => CSharpCompilation.Create(
         "Examples",
-        All.Select(example => Parse(Wrap(example.Key, example.Value), example.Value.Page))
-            .Prepend(Parse(Repository.Read($"{Folder}/Examples.txt"), "Examples.txt")),
+        examples.Select(example => Parse(Wrap(example.Key, example.Value), example.Value.Page))
+            .Prepend(Parse(names, "Examples.txt")),
         ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator)
             .Select(file => MetadataReference.CreateFromFile(file)),
         new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
@@ -96,6 +109,7 @@ internal static partial class ManualExamples
         int typesLine = line + body.AsSpan(0, types).Count('\n');
         (string check, int checkLine) = Checks.GetValueOrDefault(name, ("", 1));
         return $$"""
+            {{string.Concat(Using().Matches(code.Value))}}
             namespace {{NamespaceOf(name)}}
             {
             internal sealed class Example : Names
@@ -131,6 +145,9 @@ internal static partial class ManualExamples
 
     [GeneratedRegex(@"^(/// <summary>|record |(public |static |sealed )*class )", RegexOptions.Multiline)]
     private static partial Regex TypeDeclaration();
+
+    [GeneratedRegex(@"^ *protected ExampleStarter .*$", RegexOptions.Multiline)]
+    private static partial Regex StandIn();
 
     [GeneratedRegex(@"\W")]
     private static partial Regex NotInNames();
