@@ -38,7 +38,8 @@ internal sealed class CacheStartTests
         {
             node.Listen = new NodeAddress(host, 0);
             node.Advertise = NodeAddress.Loopback(0);
-            node.Security = hasKey ? ClusterSecurity.FromKey(ClusterSecurity.CreateKey()) : null;
+            node.Security =
+                hasKey ? ClusterSecurity.FromKey(ClusterSecurity.CreateKey()) : ClusterSecurity.InsecurePlainText();
         });
 
         await services.GetRequiredService<IDistributedCache>().GetAsync("key");

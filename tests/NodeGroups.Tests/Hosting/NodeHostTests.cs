@@ -30,7 +30,10 @@ internal sealed class NodeHostTests
         string orderGroup = """{"name":"orders","strategy":"push","fanout":"2"}""";
         string config = $$"""{"name":"wrong","seeds":["{{seed.Address}}"],"groups":[{{orderGroup}}]}""";
         string[] args =
-            ["--config", config, "--name=alpha", "--group", "stock", "--ip", "0.0.0.0", "--advertise", "127.0.0.1"];
+        [
+            "--config", config, "--name=alpha", "--group", "stock", "--ip", "0.0.0.0", "--advertise", "127.0.0.1",
+            "--allow-insecure-peers",
+        ];
         Task<int> running = NodeHost.RunAsync(args, host, stop.Token);
         INode node = await started.Task.WaitAsync(fixture.Token);
         await seed.All.WaitForViewAsync(view => view.Find(node.Id) is { Groups.Count: 2 }, fixture.Token);

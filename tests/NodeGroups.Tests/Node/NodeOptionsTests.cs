@@ -64,6 +64,7 @@ internal sealed class NodeOptionsTests
             Listen = new NodeAddress("0.0.0.0", 0),
             Advertise = NodeAddress.Loopback(),
             Seeds = [.. seeds],
+            Security = ClusterSecurity.InsecurePlainText(),
         };
     }
 

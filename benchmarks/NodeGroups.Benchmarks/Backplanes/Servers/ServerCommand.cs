@@ -40,6 +40,7 @@ internal static class ServerCommand
         signalR.AddNodeGroups().Services.AddNodeGroups(options =>
         {
             options.Listen = new NodeAddress(host, 0);
+            options.Security = ClusterSecurity.InsecurePlainText();
             if (seed is not null)
             {
                 options.Seeds.Add(NodeAddress.Parse(seed));

@@ -29,7 +29,9 @@ public sealed class ClusterSecurity
 
     /// <summary>Gets or sets a value indicating whether the node also accepts nodes that have no cluster key. While
     /// this option is enabled, an attacker on the network can force unencrypted connections. Enable it only while you
-    /// <see href="../docs/security.md#secure-a-running-cluster">secure a running cluster</see>.</summary>
+    /// <see href="../docs/security.md#secure-a-running-cluster">secure a running cluster</see>. On a node that has no
+    /// key, this setting lets it <see href="../docs/security.md#run-without-a-key">start at any
+    /// address</see>.</summary>
     /// <value>False.</value>
     public bool AllowInsecurePeers { get; set; }
 
@@ -98,8 +100,8 @@ public sealed class ClusterSecurity
             Path.GetFullPath(certificateFile), Path.GetFullPath(keyFile), Path.GetFullPath(authorityFile)));
     }
 
-    /// <summary>Disables encryption, and the warning about unencrypted connections. Anyone who can reach a node's port
-    /// can then join the cluster, read its messages and call its handlers.</summary>
+    /// <summary>Disables encryption, and lets the node start without a key at any address. Anyone who can reach its
+    /// port can then join the cluster, read its messages and call its handlers.</summary>
     /// <returns>The security settings.</returns>
     public static ClusterSecurity InsecurePlainText() => new(new PlainTextSource());
 

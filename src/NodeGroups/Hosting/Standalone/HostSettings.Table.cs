@@ -145,7 +145,7 @@ internal sealed partial class HostSettings
         },
         new("allowInsecurePeers", "--allow-insecure-peers", AllowInsecurePeersOption, HostSettingKind.Flag)
         {
-            Help = "accepts nodes without a key; use it while you add a key to a running cluster",
+            Help = "accepts nodes without a key, and lets this node run without one at any address",
             Rule = FlagRule,
             Read = static (host, text) => host._options.AllowsInsecurePeers = SettingText.ReadFlag(text),
         },

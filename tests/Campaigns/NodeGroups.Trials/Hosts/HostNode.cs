@@ -64,8 +64,10 @@ internal sealed class HostNode
             Name = $"host{host}-{number}",
             Listen = AddressOf(host).WithPort(0),
             Seeds = { AddressOf(seed) },
+            Security = ClusterSecurity.InsecurePlainText(),
         }).AsTask()));
         NodeOptions options = new() { Name = $"host{host}", Listen = AddressOf(host), Seeds = { AddressOf(seed) } };
+        options.Security = ClusterSecurity.InsecurePlainText();
         await using Node node = await Node.StartAsync(options);
         await others;
         node.Handle(s_echo, static (value, _, _) => ValueTask.FromResult(value));

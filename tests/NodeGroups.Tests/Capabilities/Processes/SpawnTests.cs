@@ -53,6 +53,7 @@ internal sealed class SpawnTests
         Node parent = await fixture.StartAsync(configure: options =>
         {
             options.Listen = new NodeAddress("0.0.0.0", 0);
+            options.Security = ClusterSecurity.InsecurePlainText();
             options.Advertise = NodeAddress.Loopback();
             options.Processes.Launcher = NodeLaunchers.InProcess();
         });

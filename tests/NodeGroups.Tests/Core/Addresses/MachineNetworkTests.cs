@@ -88,6 +88,7 @@ internal sealed class MachineNetworkTests
             {{Network}}
             mount --bind '{{hosts}}' /etc/hosts
             mount --bind '{{servers}}' /etc/resolv.conf
+            export NODEGROUPS_ALLOW_INSECURE_PEERS=true
             "$0" {{first}} | { read -r ready; "$0" {{second}} --join-timeout 20 || echo "exit code $?"; }
             """);
         Assert.That(await machine.StandardOutput.ReadLineAsync(safety.Token), Does.StartWith("ready {"));

@@ -47,8 +47,9 @@ internal sealed class TcpListenTests
     {
         using FakeLoggers logs = new();
         HostResolver resolver = new(_ => addresses, TimeProvider.System);
-        await using TestNode node =
-            await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, logs: logs, resolver: resolver, host: name);
+        ClusterSecurity plain = ClusterSecurity.InsecurePlainText();
+        await using TestNode node = await TestNode.OpenAsync(
+            TcpTransportFactory.Instance, 1, logs: logs, resolver: resolver, host: name, security: plain);
         return logs.Lines.GetSnapshot().Single(line => line.Id.Id == 1413);
     }
 }

@@ -66,7 +66,7 @@ internal sealed class SecuredNodeTests
 
         Assert.That(
             logs.Warnings.Single(),
-            Does.Contain(hasKey ? "also accepts nodes without" : "AllowInsecurePeers has no effect"));
+            Does.Contain(hasKey ? "also accepts nodes without" : "lets this node run without a cluster key"));
     }
 
     /// <summary>An operator who sets the variable believes that it encrypts.</summary>
