@@ -69,28 +69,6 @@ internal sealed class SecuredNodeTests
             Does.Contain(hasKey ? "also accepts nodes without" : "lets this node run without a cluster key"));
     }
 
-    /// <summary>An operator who sets the variable believes that it encrypts.</summary>
-    [Test]
-    public async Task Node_should_warn_if_its_own_transport_does_not_use_the_key()
-    {
-        using FakeLoggers logs = new();
-        NodeOptions options = TolerantOptions.Local();
-        options.LoggerFactory = logs;
-        options.TransportFactory = new WrappingTransport(new InMemoryNetwork());
-        Environment.SetEnvironmentVariable("NODEGROUPS_KEY", ClusterSecurity.CreateKey());
-        try
-        {
-            await using Node node = await Node.StartAsync(options);
-            await node.FlushLogAsync();
-        }
-        finally
-        {
-            Environment.SetEnvironmentVariable("NODEGROUPS_KEY", null);
-        }
-
-        Assert.That(logs.Warnings.Single(), Does.Contain("it protects only TCP, and this node uses a custom"));
-    }
-
     /// <summary>A forgotten key must not make a second healthy cluster.</summary>
     [Test]
     [Category("Slow")]

@@ -52,7 +52,6 @@ internal sealed class WrappedTcpTests
             Assert.That(wrapper.HasSent, Is.True);
             Assert.That(node.GetStatus().AcceptedKeys, Is.EqualTo(member.GetStatus().AcceptedKeys));
             Assert.That(node.Measured.TransportCounters?.BytesReceived, Is.Positive);
-            Assert.That(node.GetHealth().IgnoresKey, Is.False);
         }
     }
 
@@ -110,17 +109,32 @@ internal sealed class WrappedTcpTests
     }
 
     [Test]
-    public void Start_should_fail_if_the_key_does_not_reach_the_tcp_transport([Values] bool isTcp)
+    public void Start_should_fail_if_the_key_does_not_reach_the_tcp_transport(
+        [Values] bool isTcp, [Values("code", "NODEGROUPS_KEY", "NODEGROUPS_KEY_FILE")] string source)
     {
-        WrappingTransport wrapper = new(isTcp ? Tcp : new InMemoryNetwork())
+        if (source != "code")
         {
-            ChangeContext = given => new() { NodeId = given.NodeId, ClusterId = given.ClusterId, Listen = given.Listen },
-        };
+            Environment.SetEnvironmentVariable(source, source == "NODEGROUPS_KEY" ? s_key : "cluster.key");
+        }
+
+        WrappingTransport wrapper = CreateWithCopiedContext(isTcp ? Tcp : new InMemoryNetwork());
 
         Assert.That(
-            async () => await Node.StartAsync(Options(Key, wrapper)),
-            Throws.TypeOf<NodeOptionsException>().With.Message.Contains("pass its TransportContext"));
+            async () => await Node.StartAsync(Options(source == "code" ? Key : null, wrapper)),
+            Throws.TypeOf<NodeOptionsException>().With.Message.Contains("pass its TransportContext")
+                .And.Message.Contains(source == "code" ? "Security is set" : source));
         Assert.That((wrapper.IsDisposed, wrapper.HasSent), Is.EqualTo((true, false)));
+    }
+
+    [Test]
+    public async Task Transport_with_its_own_security_should_start_although_the_environment_has_a_key()
+    {
+        Environment.SetEnvironmentVariable("NODEGROUPS_KEY", s_key);
+
+        await using Node node = await Node.StartAsync(
+            Options(ClusterSecurity.InsecurePlainText(), CreateWithCopiedContext(new InMemoryNetwork())));
+
+        Assert.That(node.GetHealth().IsReady);
     }
 
     [Test]
@@ -130,21 +144,14 @@ internal sealed class WrappedTcpTests
         await File.WriteAllTextAsync(folder.Path("key"), s_key);
         Environment.SetEnvironmentVariable(
             isFile ? "NODEGROUPS_KEY_FILE" : "NODEGROUPS_KEY", isFile ? folder.Path("key") : s_key);
-        using FakeLoggers logs = new();
         NodeOptions options = Options(security: null, new WrappingTransport(Tcp));
-        options.LoggerFactory = logs;
 
         await using Node node = await Node.StartAsync(options);
         await using Node member = await JoinAsync(node, Key);
         await using TestNode stranger = await TestNode.OpenAsync(Tcp, 1, options.ClusterId);
         await stranger.Transport.SendAsync(node.Address, TestNode.Frame(1));
 
-        using (Assert.EnterMultipleScope())
-        {
-            Assert.That((await stranger.NextAsync()).Signal, Is.EqualTo(PeerSignal.Rejected));
-            Assert.That(node.GetHealth().IgnoresKey, Is.False);
-            Assert.That(logs.Lines.GetSnapshot().Select(static line => line.Id.Id), Has.No.Member(1429));
-        }
+        Assert.That((await stranger.NextAsync()).Signal, Is.EqualTo(PeerSignal.Rejected));
     }
 
     [TestCase("NODEGROUPS_KEY", "not a key")]
@@ -152,14 +159,11 @@ internal sealed class WrappedTcpTests
     public async Task Unusable_key_in_the_environment_should_fail_only_a_startup_with_tcp(string name, string value)
     {
         Environment.SetEnvironmentVariable(name, value);
-        using AwaitedLog log = new();
-        NodeOptions withoutTcp = Options(security: null, new WrappingTransport(new InMemoryNetwork()));
-        withoutTcp.LoggerFactory = log;
 
-        await using Node node = await Node.StartAsync(withoutTcp);
+        await using Node node =
+            await Node.StartAsync(Options(security: null, new WrappingTransport(new InMemoryNetwork())));
 
-        Assert.That(node.GetHealth(), Has.Property("IsReady").True.And.Property("IgnoresKey").True);
-        Assert.That((await log.FirstAsync(1429)).Message, Does.Contain("protects only TCP"));
+        Assert.That(node.GetHealth().IsReady);
         Assert.That(
             async () => await Node.StartAsync(Options(security: null, new WrappingTransport(Tcp))),
             Throws.TypeOf<NodeOptionsException>().With.Message.Contains(name));
@@ -179,7 +183,7 @@ internal sealed class WrappedTcpTests
 
         await CallAsync(node, released);
         await CallAsync(released, node);
-        Assert.That(node.GetHealth(), Has.Property("IsReady").True.And.Property("IgnoresKey").False);
+        Assert.That(node.GetHealth(), Has.Property("IsReady").True);
     }
 
     [Test]
@@ -204,6 +208,12 @@ internal sealed class WrappedTcpTests
         Assert.That(warning, Does.Contain($"{AllowInsecurePeers}=true"));
         Assert.That(isWrapperSeed ? warning : error!.Message, Does.Contain($"{AllowInsecurePeers}=true"));
     }
+
+    /// <summary>With a copy of the context, the node cannot tell which transport was opened.</summary>
+    private static WrappingTransport CreateWithCopiedContext(ITransportFactory inner) => new(inner)
+    {
+        ChangeContext = given => new() { NodeId = given.NodeId, ClusterId = given.ClusterId, Listen = given.Listen },
+    };
 
     private static NodeOptions Options(ClusterSecurity? security, ITransportFactory? factory)
     {
