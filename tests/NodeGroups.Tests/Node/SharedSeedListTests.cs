@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
+using NodeGroups.Tests.Transport;
 
 namespace NodeGroups.Tests;
 
@@ -21,10 +22,11 @@ internal sealed class SharedSeedListTests
     }
 
     [Test]
-    public async Task Node_that_advertises_the_address_of_its_seed_node_should_not_start_alone()
+    public async Task Node_that_advertises_the_address_of_its_seed_node_should_not_start_alone([Values] bool isWrapped)
     {
         await using Node seed = await Node.StartAsync(new NodeOptions { Name = "seed" });
         NodeOptions copied = new() { Name = "copied", Advertise = seed.Address, Seeds = { seed.Address } };
+        copied.TransportFactory = isWrapped ? new WrappingTransport(TcpTransportFactory.Instance) : null;
 
         JoinFailedException? exception = Assert.ThrowsAsync<JoinFailedException>(
             async () => await Node.StartAsync(copied));

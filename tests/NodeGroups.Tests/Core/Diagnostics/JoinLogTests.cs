@@ -106,8 +106,10 @@ internal sealed class JoinLogTests
         }
     }
 
-    private sealed class DeafTransport : IInspectableTransport
+    private sealed class DeafTransport : InProcessTransport, IInspectableTransport
     {
+        public int Connections => 0;
+
         public NodeAddress LocalAddress => NodeAddress.Loopback(1);
 
         public TransportCounters Counters { get; } = new();
