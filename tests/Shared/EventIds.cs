@@ -10,7 +10,6 @@ internal static class EventIds
     public const int SelfRefuted = 1020;
     public const int MembersDied = 1023;
     public const int MembersSuspected = 1026;
-    public const int SetupIgnored = 1061;
     public const int RumorLost = 1200;
     public const int GroupCutOff = 1210;
     public const int SubscriberFailed = 1220;

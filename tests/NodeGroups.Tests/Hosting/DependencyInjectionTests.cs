@@ -30,29 +30,6 @@ internal sealed class DependencyInjectionTests
         Assert.That(() => node.GetStatus(), Throws.InstanceOf<ObjectDisposedException>());
     }
 
-    [TestCase("Configure", 1)]
-    [TestCase("PostConfigure", 1)]
-    [TestCase("other options", 0)]
-    public async Task Node_should_warn_of_options_that_it_does_not_read(string way, int warnings)
-    {
-        using FakeLoggers logs = new();
-        ServiceCollection services = new();
-        services.AddSingleton<ILoggerFactory>(logs);
-        services.AddNodeGroups(options => options.TransportFactory = new InMemoryNetwork());
-        _ = way switch
-        {
-            "Configure" => services.Configure<NodeOptions>(options => options.Name = "unread"),
-            "PostConfigure" => services.PostConfigure<NodeOptions>(options => options.Name = "unread"),
-            _ => services.Configure<HostOptions>(options => options.ServicesStartConcurrently = true),
-        };
-        await using ServiceProvider provider = services.BuildServiceProvider();
-
-        await provider.StartNodeAsync();
-        await ((Node)provider.GetRequiredService<NodeStarter>().Running).FlushLogAsync();
-
-        Assert.That(logs.FindEvents(EventIds.SetupIgnored), Has.Length.EqualTo(warnings));
-    }
-
     [Test]
     public async Task Container_should_be_disposed_when_its_node_never_started()
     {

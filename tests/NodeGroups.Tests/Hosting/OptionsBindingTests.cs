@@ -65,6 +65,30 @@ internal sealed class OptionsBindingTests
         }
     }
 
+    [TestCaseSource(nameof(Paths))]
+    public void Option_should_be_read_through_the_options_pattern_with_or_without_AddNodeGroups(string path)
+    {
+        (string before, Type type) = Tell(new NodeOptions(), path);
+        IConfigurationSection section = Configure((path, OtherThan(before, type))).GetSection("Node");
+        Action<IServiceCollection>[] ways =
+        [
+            services => services.Configure<NodeOptions>(section),
+            services => services.Configure<NodeOptions>(section).AddNodeGroups(section),
+            services => services.AddNodeGroups(section).Configure<NodeOptions>(section),
+        ];
+
+        string[] expected = Describe(services => services.AddNodeGroups(section));
+        Assert.That(ways.Select(Describe), Is.All.EqualTo(expected));
+
+        static string[] Describe(Action<IServiceCollection> add)
+        {
+            NodeOptions options = Programs.Application([], add);
+            int arguments = options.Processes.LaunchProfiles.Values.Sum(static profile => profile.Arguments.Count);
+            string counts = $"{options.Seeds.Count} seeds, {arguments} arguments";
+            return [.. Paths.Select(one => Tell(options, one).Text), counts];
+        }
+    }
+
     [TestCase("--name=a", "Name", "a")]
     [TestCase("--cluster=a", "ClusterId", "a")]
     [TestCase("--ip=10.0.0.5", "Listen", "10.0.0.5:0")]

@@ -107,6 +107,10 @@ internal sealed class OptionsReader(NodeOptions options)
         options.ConfiguredValues = new(section, NodeOptionsValidator.FindInvalid(options), options.ConfiguredValues);
     }
 
+    /// <summary>Returns whether a section has the name that the manual uses.</summary>
+    public static bool IsDefaultSection(IConfigurationSection section) =>
+        section.Key.Equals(DefaultSection, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Sets a single-valued option from a setting with another name.</summary>
     public static void ReadOne(
         string option, IConfigurationSection setting, NodeOptions options, List<string> problems) =>
