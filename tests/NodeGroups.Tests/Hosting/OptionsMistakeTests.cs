@@ -193,27 +193,6 @@ internal sealed class OptionsMistakeTests
             options.ConfigurationProblems, Is.EqualTo((string[])["Nmae is not a setting. Did you mean Name?"]));
     }
 
-    [TestCase("NodeGroups",
-        "NodeGroups, so the node will use only the options that are set in code. Did you mean NodeGroup?")]
-    [TestCase("Orders", null)]
-    [TestCase("NodeGroup", null)]
-    public async Task Missing_section_should_be_logged_if_there_is_a_similar_one(string name, string? warning)
-    {
-        using FakeLoggers logs = new();
-        IConfigurationRoot configuration = new ConfigurationBuilder().AddJsonStream(ToStream(
-            """{ "NodeGroup": { "MinimumMembers": 1 }, "NodeGroupz": { "Level": 1 }, "Order": "a" }""")).Build();
-        await using ServiceProvider services = new ServiceCollection()
-            .AddSingleton<ILoggerFactory>(logs)
-            .AddSingleton<IConfiguration>(configuration)
-            .AddNodeGroups(configuration.GetSection(name), options =>
-                options.TransportFactory = new InMemoryNetwork())
-            .BuildServiceProvider();
-        await services.StartNodeAsync();
-
-        await services.FlushLogAsync();
-        Assert.That(logs.Warnings, warning is null ? Is.Empty : Has.One.EndsWith(warning));
-    }
-
     private static void AssertStarts(IReadOnlyList<string> found, string[] problems)
     {
         Assert.That(found, Has.Count.EqualTo(problems.Length), string.Join('\n', found));

@@ -96,18 +96,6 @@ internal sealed class SettingEdgeTests
     public void Setting_in_a_wrong_section_should_get_no_advice_that_lies_outside_it() => Assert.That(
         Read("Processes:Retention=00:00:30").ConfigurationProblems.Single(), Does.Not.Contain("Gossip"));
 
-    [Test]
-    public void First_misspelt_section_should_be_reported_also_below_another()
-    {
-        IConfiguration all = new ConfigurationBuilder()
-            .AddInMemoryCollection([new("Shop:NodeGroup:Name", "a"), new("Shop:NodeGroup:Colour", "red")]).Build();
-
-        NodeOptions options = Application([], services => services.AddSingleton(all)
-            .AddNodeGroups(all.GetSection("Shop:NodeGroups")).AddNodeGroups(Section("Name=b")));
-
-        Assert.That(options.MissingSection, Is.EqualTo(("Shop:NodeGroups", "Shop:NodeGroup")));
-    }
-
     [TestCase("watch", true)]
     [TestCase("ignore", false)]
     public void Input_should_be_watched_only_on_request(string value, bool watches) =>

@@ -35,14 +35,17 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
         {
             step.PostConfigure(Options.DefaultName, options);
         }
+
+        AddProblems(FindMisspeltSections());
     }
 
     /// <summary>Adds the failures of the application's own validators to the problems of the options.</summary>
     public void Validate() => AddProblems(provider.GetServices<IValidateOptions<NodeOptions>>()
         .SelectMany(validator => validator.Validate(Options.DefaultName, options)?.Failures ?? []));
 
-    /// <summary>Runs a <c>Configure</c>. If it binds the section <c>NodeGroups</c>, that section is also checked, because
-    /// the binder ignores unknown settings. A section with another name may be shared with other options.</summary>
+    /// <summary>Runs a <c>Configure</c>. If it binds the section <c>NodeGroups</c>, that section is also checked,
+    /// because the binder ignores unknown settings. A section with another name may be shared with other
+    /// options.</summary>
     private void RunChecked(IConfigureOptions<NodeOptions> step)
     {
         int known = options.BoundSections.Count;
@@ -56,6 +59,28 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
                 AddProblems(scratch.ConfigurationProblems);
             }
         }
+    }
+
+    private IEnumerable<string> FindMisspeltSections()
+    {
+        if (_configuration is null)
+        {
+            return [];
+        }
+
+        IConfigurationSection[] passed = [.. Sections.OfType<IConfigurationSection>()];
+        MisspeltSections misspelt =
+            new(_configuration, [.. passed.Select(static one => one.Path), .. options.BoundSections]);
+        List<string?> problems = [.. passed.Select(misspelt.Describe)];
+
+        // Binding registers this service. It does not reveal a section that is missing, so assume the usual name.
+        if (!passed.Any(OptionsReader.IsDefaultSection)
+            && provider.GetService<IOptionsChangeTokenSource<NodeOptions>>() is not null)
+        {
+            problems.Add(misspelt.DescribeTypo(_configuration.GetSection(OptionsReader.DefaultSection)));
+        }
+
+        return problems.OfType<string>();
     }
 
     private void AddProblems(IEnumerable<string> problems) =>

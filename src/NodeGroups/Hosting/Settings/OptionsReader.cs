@@ -135,26 +135,9 @@ internal sealed class OptionsReader(NodeOptions options)
         || path.StartsWith("Processes:LaunchProfiles:", StringComparison.OrdinalIgnoreCase)
         || FindPaths().Contains(path, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>
-    /// If the section does not exist, returns its path and the path of a similarly named sibling that has options.
-    /// Otherwise returns null.
-    /// </summary>
-    /// <param name="configuration">The section.</param>
-    /// <param name="all">The application's configuration; null if none is registered.</param>
-    public static (string Missing, string Similar)? FindMisspelt(IConfiguration configuration, IConfiguration? all)
-    {
-        if (all is null || configuration is not IConfigurationSection section || section.Exists())
-        {
-            return null;
-        }
-
-        string parent = section.Path[..^section.Key.Length];
-        IEnumerable<string> others = (parent.Length == 0 ? all : all.GetSection(parent.TrimEnd(':'))).GetChildren()
-            .Where(static other => other.GetChildren().Any(static one =>
-                s_settings.ContainsKey(one.Key) || s_parts.ContainsKey(one.Key)))
-            .Select(static other => other.Key);
-        return SettingNames.FindNearest(section.Key, others) is { } similar ? (section.Path, parent + similar) : null;
-    }
+    /// <summary>Returns whether the section of the options can have a child with this name.</summary>
+    public static bool IsOptionOrSection(string name) => s_settings.Keys.Concat(s_parts.Keys)
+        .Any(path => path.Split(':')[0].Equals(name, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Reads the settings of a section.</summary>
     /// <param name="section">The section.</param>
