@@ -46,7 +46,37 @@ public sealed class ForeignClusterTests
     }
 
     [Test]
-    public void Restarted_member_should_be_found_if_it_has_no_seed_node_or_a_dead_one_of_ours([Values] bool hasSeed)
+    public void Lone_node_at_the_address_of_a_lost_member_should_stay_outside(
+        [Values(0, 0.1, 30, 1800)] double secondsUntilReuse, [Values] bool isItsOwnSeed, [Values(2, 3)] int members)
+    {
+        using Simulation simulation = Create();
+        SimulatedNode[] ours = StartCluster(simulation, "ours", members);
+
+        ours[^1].Crash();
+        simulation.Run(TimeSpan.FromSeconds(secondsUntilReuse));
+        Restart(ours[^1], isItsOwnSeed ? [ours[^1].Address] : []);
+        simulation.Run(s_search);
+
+        AssertCluster(ours[..^1]);
+        AssertCluster([ours[^1]]);
+    }
+
+    [Test]
+    public void Restarted_seed_node_without_seed_nodes_should_be_found([Values(0, 30, 1800)] double secondsUntilRestart)
+    {
+        using Simulation simulation = Create();
+        SimulatedNode[] ours = StartCluster(simulation, "ours", 3);
+
+        ours[0].Crash();
+        simulation.Run(TimeSpan.FromSeconds(secondsUntilRestart));
+        Restart(ours[0]);
+        simulation.Run(TimeSpan.FromSeconds(5));
+
+        AssertCluster(ours);
+    }
+
+    [Test]
+    public void Restarted_member_should_be_found_if_its_seed_node_is_a_dead_one_of_ours()
     {
         using Simulation simulation = Create();
         SimulatedNode[] ours = StartCluster(simulation, "ours", 4);
@@ -54,7 +84,7 @@ public sealed class ForeignClusterTests
         ours[0].Crash();
         ours[3].Crash();
         simulation.Run(TimeSpan.FromSeconds(30));
-        Restart(ours[3], hasSeed ? [ours[0].Address] : []);
+        Restart(ours[3], ours[0].Address);
         simulation.Run(s_search);
 
         AssertCluster(ours[1..]);
