@@ -152,7 +152,7 @@ internal sealed class TableSync(
     {
         int seed = joiner.Seeds.IndexOf(address);
         uint sequence = seed is >= 0 and < (int)SeedSequences ? Discovery - 1 - (uint)seed : Discovery;
-        state.Send(new Peer(NodeId.None, address), new Ping(sequence, []));
+        state.Send(joiner.Seeds.PeerAt(address), new Ping(sequence, []));
     }
 
     /// <summary>Pings a possible former member's address like <see cref="Discover"/>. Unless it is a seed address,
@@ -276,7 +276,7 @@ internal sealed class TableSync(
             }
 
             state.Notify(ProtocolNoticeKind.JoinAttempt, null, address.ToString());
-            SendTable(new Peer(NodeId.None, address), isRequest: true);
+            SendTable(joiner.Seeds.PeerAt(address), isRequest: true);
         }
     }
 

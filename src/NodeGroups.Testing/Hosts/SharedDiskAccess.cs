@@ -10,7 +10,16 @@ namespace NodeGroups.Testing;
 /// <param name="clock">The clock of the process.</param>
 internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProvider clock) : ISharedDisk
 {
-    public DateTimeOffset Touch(string path) => Use(_ => FindOrCreate(path).Written = world.Clock.GetUtcNow());
+    public DateTimeOffset Touch(string path, byte[] content) => Use(_ =>
+    {
+        SharedFile file = FindOrCreate(path);
+        file.Content.Position = 0;
+        file.Content.Write(content);
+        return file.Written = world.Clock.GetUtcNow();
+    });
+
+    public byte[]? ReadStart(string path, int count) =>
+        Use(files => files.GetValueOrDefault(path)?.Content.ToArray().Take(count).ToArray());
 
     public IEnumerable<(string Name, DateTimeOffset Written)> ListFiles(string folder, string ending) => Use(files => files
         .Where(file => Path.GetDirectoryName(file.Key) == folder && file.Key.EndsWith(ending, StringComparison.Ordinal))
@@ -37,6 +46,8 @@ internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProv
         file.LockedBy = process;
         return new FileLock(world, file, process);
     });
+
+    public bool IsLocked(string path) => Use(files => files.GetValueOrDefault(path)?.LockedBy is { HasEnded: false });
 
     public byte[] Read(string path, long offset, int count) => Use(_ =>
     {

@@ -1,7 +1,7 @@
 namespace NodeGroups;
 
-/// <summary>Thrown if a node could not join in time: no seed node responded, or there are fewer members than
-/// <see cref="NodeOptions.MinimumMembers"/>.</summary>
+/// <summary>Thrown if a node could not join in time: no seed node responded, there are fewer members than
+/// <see cref="NodeOptions.MinimumMembers"/>, or the seeds folder shows a running node that it cannot join.</summary>
 public sealed class JoinFailedException : Exception
 {
     /// <summary>Creates an exception.</summary>
@@ -60,6 +60,11 @@ public sealed class JoinFailedException : Exception
             $"Could not join the cluster within {elapsed.TotalSeconds:0.#} s. Seed sources found no seed nodes: "
                 + string.Join(" ", problems.Concat(failures.Select(failure => $"{failure.Seed}: {failure.Reason}"))),
             failures);
+
+    internal static JoinFailedException StartedSecondCluster(SeedFailure failure) => new(
+        "The node has stopped, because it started a second cluster. The seeds folder shows an older node that it "
+            + $"cannot join. {failure.Seed}: {failure.Reason}",
+        [failure]);
 
     internal static JoinFailedException TooFewMembers(
         int found, int minimum, IReadOnlyList<SeedFailure> failures, TimeSpan elapsed) => new(

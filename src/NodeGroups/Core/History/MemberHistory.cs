@@ -23,6 +23,13 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
     private readonly Dictionary<NodeId, long> _since = [];
     private readonly MemberVacancies _vacancies = new(time, detectionTime);
 
+    /// <summary>Gets whether this node has ever had another member.</summary>
+    public bool HasHadMember
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Gets the latest changes, the newest first.</summary>
     public IReadOnlyList<MemberChange> Changes
     {
@@ -103,6 +110,7 @@ internal sealed class MemberHistory(TimeProvider time, TimeSpan detectionTime)
                 case ProtocolNoticeKind.MemberJoined:
                     _since[member.Id] = time.GetTimestamp();
                     _vacancies.OnJoined(member);
+                    HasHadMember = true;
 
                     // Until this node has joined, it only finds members that were there before.
                     if (_hasJoined)

@@ -5,9 +5,13 @@ namespace NodeGroups.Runtime;
 /// <remarks>Paths are absolute. Methods may block, and throw the usual file exceptions.</remarks>
 internal interface ISharedDisk
 {
-    /// <summary>Writes a file whose content does not matter, and creates its folder.</summary>
+    /// <summary>Overwrites the start of a file, and creates the file and its folder with the usual
+    /// permissions.</summary>
     /// <returns>The file's last write time, according to the file system.</returns>
-    DateTimeOffset Touch(string path);
+    DateTimeOffset Touch(string path, byte[] content);
+
+    /// <summary>Reads a file's first bytes, or all if it has fewer; null if there is no such file.</summary>
+    byte[]? ReadStart(string path, int count);
 
     /// <summary>Lists the files of a folder whose names have an ending, with the time of their last write.</summary>
     IEnumerable<(string Name, DateTimeOffset Written)> ListFiles(string folder, string ending);
@@ -21,6 +25,10 @@ internal interface ISharedDisk
     /// their owner only.</summary>
     /// <returns>The lock; null if the file is locked already, also by this process.</returns>
     IDisposable? TryLock(string path);
+
+    /// <summary>Returns whether a file exists and is locked. Concurrent checks do not see each other as
+    /// locks.</summary>
+    bool IsLocked(string path);
 
     /// <exception cref="EndOfStreamException">The file has fewer bytes.</exception>
     byte[] Read(string path, long offset, int count);

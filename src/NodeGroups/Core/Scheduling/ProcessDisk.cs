@@ -16,7 +16,7 @@ internal sealed class ProcessDisk : IDisk
     public static ProcessDisk Instance { get; } = new();
 
     /// <summary>Gets the system's code for a locked file: a sharing violation, or EWOULDBLOCK.</summary>
-    private static int LockedCode =>
+    public static int LockedCode =>
         OperatingSystem.IsWindows() ? unchecked((int)0x80070020) : OperatingSystem.IsLinux() ? 11 : 35;
 
     public void CreateFolder(string path)

@@ -6,7 +6,7 @@ namespace NodeGroups.Runtime;
 /// access.</summary>
 internal sealed class ProcessSharedDisk : ISharedDisk
 {
-    public DateTimeOffset Touch(string path)
+    public DateTimeOffset Touch(string path, byte[] content)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
 
@@ -20,10 +20,22 @@ internal sealed class ProcessSharedDisk : ISharedDisk
         using (SafeFileHandle file =
             File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
         {
-            RandomAccess.Write(file, "\n"u8, fileOffset: 0);
+            RandomAccess.Write(file, content, fileOffset: 0);
         }
 
         return File.GetLastWriteTimeUtc(path);
+    }
+
+    public byte[]? ReadStart(string path, int count)
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        using SafeFileHandle file = OpenForReading(path);
+        byte[] bytes = new byte[count];
+        return bytes[..RandomAccess.Read(file, bytes, fileOffset: 0)];
     }
 
     public IEnumerable<(string Name, DateTimeOffset Written)> ListFiles(string folder, string ending) =>
@@ -40,6 +52,23 @@ internal sealed class ProcessSharedDisk : ISharedDisk
     {
         ProcessDisk.Instance.CreateFolder(Path.GetDirectoryName(path)!);
         return ProcessDisk.Instance.TryLock(path);
+    }
+
+    public bool IsLocked(string path)
+    {
+        try
+        {
+            if (File.Exists(path))
+            {
+                OpenForReading(path).Dispose();
+            }
+
+            return false;
+        }
+        catch (IOException exception) when (exception.HResult == ProcessDisk.LockedCode)
+        {
+            return true;
+        }
     }
 
     public byte[] Read(string path, long offset, int count)
@@ -71,4 +100,7 @@ internal sealed class ProcessSharedDisk : ISharedDisk
     }
 
     public void Flush(string folder) => ProcessDisk.FlushFolder(folder);
+
+    private static SafeFileHandle OpenForReading(string path) =>
+        File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 }

@@ -33,6 +33,7 @@ internal sealed class SeedFinder(
 
     private readonly SeedQuery[] _queries =
         [.. options.SeedSources.Select(source => new SeedQuery(source, options.TimeProvider, logger))];
+    private readonly SeedFolderEntry? _folder = options.SeedSources.OfType<SeedFolderEntry>().LastOrDefault();
     private readonly Lock _lock = new();
     private readonly Dictionary<NodeAddress, Resolution> _resolved = [];
     private NodeAddress[] _seeds = [.. options.Seeds.Distinct()];
@@ -146,9 +147,11 @@ internal sealed class SeedFinder(
             }
 
             (bool isComplete, NodeAddress[] listed) = SumUp();
-            if (isComplete != _lookUp?.IsComplete || !listed.ToHashSet().SetEquals(_lookUp.Listed))
+            RegisteredSeed[] registered = [.. _folder?.Listed.Select(static node => node.Seed) ?? []];
+            if (isComplete != _lookUp?.IsComplete || !listed.ToHashSet().SetEquals(_lookUp.Listed)
+                || !registered.ToHashSet().SetEquals(_lookUp.Registered))
             {
-                ReportSeedLookUp lookUp = new(isComplete, listed);
+                ReportSeedLookUp lookUp = new(isComplete, listed) { Registered = registered };
                 post(lookUp);
                 _lookUp = lookUp;
             }

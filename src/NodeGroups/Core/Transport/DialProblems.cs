@@ -17,19 +17,13 @@ internal sealed class DialProblems(ITransport transport)
     /// <inheritdoc cref="IInspectableTransport.Refusals"/>
     public IReadOnlyList<ConnectionRefusal> Refusals => _inspected?.Refusals ?? [];
 
-    /// <inheritdoc cref="IInspectableTransport.ProblemAt"/>
-    public string? Find(NodeAddress address)
-    {
-        if (_inspected?.ProblemAt(address) is { } problem)
-        {
-            return problem;
-        }
+    /// <summary>Gets or sets a function that replaces an address's problem if the node knows more than its
+    /// transport.</summary>
+    public Func<NodeAddress, string?, string?> Refine { get; set; } = static (_, problem) => problem;
 
-        lock (_gate)
-        {
-            return _signalled.GetValueOrDefault(address);
-        }
-    }
+    /// <inheritdoc cref="IInspectableTransport.ProblemAt"/>
+    public string? Find(NodeAddress address) =>
+        Refine(address, _inspected?.ProblemAt(address) ?? FindSignalled(address));
 
     /// <summary>Records a frame or signal of a custom transport. Anything but a failed dial clears the problem, because
     /// it proves that there has been a connection.</summary>
@@ -44,6 +38,14 @@ internal sealed class DialProblems(ITransport transport)
             Set(
                 address,
                 $"this node's transport could not send to that address ({ExceptionText.Describe(exception)}).");
+        }
+    }
+
+    private string? FindSignalled(NodeAddress address)
+    {
+        lock (_gate)
+        {
+            return _signalled.GetValueOrDefault(address);
         }
     }
 

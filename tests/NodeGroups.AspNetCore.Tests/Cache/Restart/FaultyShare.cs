@@ -39,7 +39,11 @@ internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
         }
     }
 
-    public DateTimeOffset Touch(string path) => Use(nameof(Touch), path).Touch(path);
+    public DateTimeOffset Touch(string path, byte[] content) => Use(nameof(Touch), path).Touch(path, content);
+
+    public byte[]? ReadStart(string path, int count) => Use(nameof(ReadStart), path).ReadStart(path, count);
+
+    public bool IsLocked(string path) => Use(nameof(IsLocked), path).IsLocked(path);
 
     public IEnumerable<(string Name, DateTimeOffset Written)> ListFiles(string folder, string ending) =>
         Use(nameof(ListFiles), folder).ListFiles(folder, ending);

@@ -132,7 +132,11 @@ internal sealed class RestartTests
         RestartFarm farm = new(cluster);
         await cluster.StopAsync(await farm.StartWithEntriesAsync());
         List<string> operations = [];
-        (farm.KeepOnDiskFor, farm.Faults) = (TimeSpan.Zero, share => share.Before = (operation, _) => operations.Add(operation));
+        farm.KeepOnDiskFor = TimeSpan.Zero;
+
+        // Every node locks its own file in the seeds folder.
+        farm.Faults = share => share.Before = (operation, path) =>
+            operations.Add(Path.GetExtension(path) == ".lock" ? "the node's lock" : operation);
 
         await cluster.StopAsync(await farm.StartWithEntriesAsync());
 

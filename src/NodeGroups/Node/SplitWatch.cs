@@ -1,0 +1,113 @@
+using NodeGroups.Protocol;
+using NodeGroups.Runtime;
+using NodeGroups.Transport;
+
+namespace NodeGroups;
+
+/// <summary>Stops a node that has started alone, once its seeds folder proves that an older node is running which it
+/// cannot join. It also explains such failures.</summary>
+/// <remarks>Usually the older node's lock is that proof, and this node does not start at all. Where locks are not
+/// shared, a running node looks like a killed one until it writes its file again. A node that has had another member
+/// is never stopped, so that a stray node cannot end a healthy cluster.</remarks>
+internal sealed class SplitWatch
+{
+    private readonly Node _node;
+    private readonly SeedFolderEntry _entry;
+    private readonly Action _stop;
+
+    /// <summary>The nodes that were listed before this node started. For those that it cannot join, the value is the
+    /// time of their file when that was first known.</summary>
+    private readonly Dictionary<Peer, DateTimeOffset?> _older;
+
+    private SplitWatch(Node node, SeedFolderEntry entry, Action stop)
+    {
+        (_node, _entry, _stop) = (node, entry, stop);
+        _older = entry.Listed.ToDictionary(static listed => listed.Peer, static DateTimeOffset? (_) => null);
+    }
+
+    private IReadOnlyList<NodeAddress> Unjoinable => _node.Runtime.Machine.UnjoinableSeeds;
+
+    /// <summary>Watches a node that has not been run yet.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="entry">Its entry in the seeds folder.</param>
+    /// <param name="stopApplication">Stops the node's application; null to stop only the node.</param>
+    public static void Attach(Node node, SeedFolderEntry entry, Action? stopApplication)
+    {
+        SplitWatch watch = new(node, entry, stopApplication ?? (() => _ = node.StopAsync(grace: null)));
+        entry.FindMembers = () => node.All.View.Members.Where(member => member.Id != node.Id);
+        entry.OnListed = watch.Check;
+        node.Context.DialProblems.Refine = watch.Refine;
+    }
+
+    private static bool IsLoopback(NodeAddress address) => TcpTransportFactory.IsLoopback(address.Host);
+
+    /// <summary>Explains why no node seems to be at the address of a node that is running.</summary>
+    private static string? Explain(NodeAddress address, string? problem)
+    {
+        if (problem is not (null or IInspectableTransport.ClosedPortProblem or IInspectableTransport.OwnAddressProblem))
+        {
+            return problem;
+        }
+
+        return IsLoopback(address)
+            ? "the seeds folder shows a running node at that loopback address, which must be in another container or "
+                + "on another machine. On all instances, set Listen to an address that the others can reach, such as "
+                + "0.0.0.0:7400."
+            : "the seeds folder shows a running node at that address, but the address does not lead to that node. "
+                + "Check Listen and Advertise on all instances.";
+    }
+
+    private string? Refine(NodeAddress address, string? problem) =>
+        Unjoinable.Contains(address) && _entry.Listed.Any(one => one.Seed.IsRunning && one.Seed.Address == address)
+            ? Explain(address, problem)
+            : problem;
+
+    /// <summary>Checks the latest listing. The entry never calls this method concurrently.</summary>
+    private void Check()
+    {
+        bool isEnding = _node.Context.IsStopping || _node.Failure is not null;
+        if (!_node.HasStarted || _node.Context.History.HasHadMember || isEnding)
+        {
+            return;
+        }
+
+        foreach (ListedNode listed in _entry.Listed)
+        {
+            if (listed.Seed.Address == _node.Address || ObserveWrite(listed))
+            {
+                Stop(listed.Seed.Address);
+                return;
+            }
+        }
+    }
+
+    /// <summary>Records the time of an older node's file.</summary>
+    /// <returns>Whether that node has written its file after it turned out that this node cannot join it.</returns>
+    private bool ObserveWrite(ListedNode listed)
+    {
+        if (!_older.TryGetValue(listed.Peer, out DateTimeOffset? first))
+        {
+            return false;
+        }
+
+        // A node on loopback can still connect to a node that listens on the network, so the two will merge.
+        bool willConnect = IsLoopback(listed.Seed.Address) && !IsLoopback(_node.Address);
+        bool isSplit = !willConnect && Unjoinable.Contains(listed.Seed.Address);
+        _older[listed.Peer] = isSplit ? first ?? listed.Written : null;
+        return isSplit && listed.Written > first;
+    }
+
+    private void Stop(NodeAddress other)
+    {
+        string problem = Explain(other, _node.Context.DialProblems.Find(other))!;
+        _node.Failure = JoinFailedException.StartedSecondCluster(new SeedFailure(other, problem));
+        NodeLog.SecondCluster(_node.Context.Logger, other, problem);
+
+        // Use another thread, because the application's callbacks may block, and its shutdown removes the entry.
+        _node.Context.Loops.StartOnce("stopping the application", () =>
+        {
+            _stop();
+            return Task.CompletedTask;
+        });
+    }
+}
