@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Starts a built Aspire app host at free ports, and waits until a page of its project has greetings of three replicas.
+# The live page at /cluster must answer, too.
 # With --traces, the dashboard must then have one trace in which each replica has processed a message. That needs jq.
 # With PICTURE, Chromium takes a picture of that trace.
 # Usage: eng/check-aspire.sh APPHOST.dll PATH [--traces [PICTURE]]
@@ -44,6 +45,7 @@ find_trace() {
 }
 
 await has_three_greetings
+curl --silent --show-error --fail --max-time 10 --output /dev/null "http://localhost:${ports[2]}/cluster/state"
 [ "${3-}" = --traces ] || exit 0
 
 # A first request mostly shows the compiler at work. The replicas export their spans every few seconds.

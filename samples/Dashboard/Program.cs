@@ -13,7 +13,7 @@ using NodeGroups;
 RpcMethod<int, int> square = RpcMethod.Create<int, int>("square");
 Topic<string> news = Topic.Create<string>("news");
 
-// The page has no authorization here, which suits a developer's machine only.
+// The page has no authorization here, so it answers only in Development, and only on this machine.
 WebApplicationBuilder builder = WebApplication.CreateBuilder(
     new WebApplicationOptions { Args = args, EnvironmentName = Environments.Development });
 builder.Logging.SetMinimumLevel(LogLevel.Warning);

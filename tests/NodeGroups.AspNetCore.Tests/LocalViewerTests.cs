@@ -7,7 +7,7 @@ using static NodeGroups.AspNetCore.Tests.PageEndpoints;
 
 namespace NodeGroups.AspNetCore.Tests;
 
-/// <summary>Which requests the endpoints of a page without authorization answer.</summary>
+/// <summary>Which requests the endpoints of a page without authorization answer in <c>Development</c>.</summary>
 public sealed class LocalViewerTests
 {
     private WebNode _web = null!;

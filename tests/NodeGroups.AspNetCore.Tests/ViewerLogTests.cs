@@ -1,7 +1,4 @@
-using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Testing;
 
@@ -10,33 +7,32 @@ namespace NodeGroups.AspNetCore.Tests;
 /// <summary>What the log says about a page without authorization.</summary>
 public sealed class ViewerLogTests
 {
-    [TestCase("Production", "none", 1)]
-    [TestCase("Staging", "none", 1)]
-    [TestCase("Development", "none", 0)]
-    [TestCase("Production", "required", 0)]
-    [TestCase("Production", "anonymous", 0)]
-    [TestCase("Production", "outer group", 0)]
-    [TestCase("Production", "fallback", 0)]
-    public async Task Start_should_warn_once_of_a_deployed_page_without_authorization(
-        string environment, string authorization, int expected)
+    [TestCase("Production", "")]
+    [TestCase("Staging", "")]
+    [TestCase("Production", "X-Real-IP: 10.0.0.1")]
+    public async Task First_refusal_outside_development_should_name_the_environment_and_the_line_to_add(
+        string environment, string headers)
     {
         await using WebNode web = await WebNode.StartAsync(
-            new InMemoryNetwork(),
-            application =>
-            {
-                application.Services.GetRequiredService<IHostEnvironment>().EnvironmentName = environment;
-                _ = authorization switch
-                {
-                    "required" => application.MapNodeGroups().RequireAuthorization(),
-                    "anonymous" => application.MapNodeGroups().AllowAnonymous(),
-                    "outer group" => application.MapGroup("/ops").RequireAuthorization().MapNodeGroups(),
-                    _ => application.MapNodeGroups(),
-                };
-            },
-            services => services.AddFakeLogging().AddAuthorization(options => options.FallbackPolicy =
-                authorization == "fallback" ? options.DefaultPolicy : null));
+            new InMemoryNetwork(), configure: services => services.AddFakeLogging(), environment: environment);
+        await PageEndpoints.AskAllAsync(web, headers);
 
-        Assert.That(WarningsOf(web, 1601), Has.Length.EqualTo(expected).And.All.Contains("RequireAuthorization"));
+        Assert.That(
+            WarningsOf(web, 1600),
+            Has.Length.EqualTo(1)
+                .And.All.Contains($"no authorization, and the environment is {environment} instead of Development")
+                .And.All.Contains("MapNodeGroups().RequireAuthorization(...)")
+                .And.All.Contains("MapNodeGroups().AllowAnonymous()"));
+    }
+
+    [Test]
+    public async Task Page_should_log_nothing_before_a_request()
+    {
+        await using WebNode web = await WebNode.StartAsync(
+            new InMemoryNetwork(), configure: services => services.AddFakeLogging(), environment: "Production");
+
+        IEnumerable<FakeLogRecord> lines = web.Services.GetRequiredService<FakeLogCollector>().GetSnapshot();
+        Assert.That(lines.Where(static line => line.Category == "NodeGroups.Page"), Is.Empty);
     }
 
     [Test]
@@ -49,37 +45,10 @@ public sealed class ViewerLogTests
         Assert.That(WarningsOf(web, 1600), Has.Length.EqualTo(1).And.All.Contains("the header X-Real-IP"));
     }
 
-    [Test]
-    public async Task Start_should_log_the_exception_of_a_policy_provider()
-    {
-        IOException failure = new("The store of policies is down.");
-        await using WebNode web = await WebNode.StartAsync(
-            new InMemoryNetwork(),
-            application =>
-            {
-                application.Services.GetRequiredService<IHostEnvironment>().EnvironmentName = "Production";
-                application.MapNodeGroups();
-            },
-            services => services.AddFakeLogging().AddAuthorization()
-                .AddSingleton<IAuthorizationPolicyProvider>(new FailingPolicies(failure)));
-
-        IEnumerable<FakeLogRecord> lines = web.Services.GetRequiredService<FakeLogCollector>().GetSnapshot();
-        Assert.That(lines.Single(static line => line.Id.Id == 1602).Exception, Is.SameAs(failure));
-    }
-
     private static string[] WarningsOf(WebNode web, int eventId) =>
     [
         .. from line in web.Services.GetRequiredService<FakeLogCollector>().GetSnapshot()
            where line.Id.Id == eventId && line.Level == LogLevel.Warning
            select line.Message,
     ];
-
-    private sealed class FailingPolicies(Exception failure) : IAuthorizationPolicyProvider
-    {
-        public Task<AuthorizationPolicy> GetDefaultPolicyAsync() => throw failure;
-
-        public Task<AuthorizationPolicy?> GetFallbackPolicyAsync() => throw failure;
-
-        public Task<AuthorizationPolicy?> GetPolicyAsync(string policyName) => throw failure;
-    }
 }

@@ -32,14 +32,17 @@ public sealed class WebNode : IAsyncDisposable
     /// <param name="configure">Adds services.</param>
     /// <param name="name">The node's name.</param>
     /// <param name="seed">A node to join.</param>
+    /// <param name="environment">The application's environment.</param>
     public static async Task<WebNode> StartAsync(
         InMemoryNetwork network,
         Action<WebApplication>? map = null,
         Action<IServiceCollection>? configure = null,
         string name = "web",
-        INode? seed = null)
+        INode? seed = null,
+        string environment = "Development")
     {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        WebApplicationBuilder builder =
+            WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = environment });
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Services.AddNodeGroups(options => Configure(options, network, name, seed));

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Conventions.Tests;
@@ -61,7 +62,9 @@ internal sealed partial class ExampleStarter(ExampleProgram program)
     /// stopped.</summary>
     public WebApplicationBuilder CreateBuilder(string[] args)
     {
-        WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
+        // A reader starts the example with "dotnet run", whose launch profile sets this environment.
+        WebApplicationBuilder builder = WebApplication.CreateBuilder(
+            new WebApplicationOptions { Args = args, EnvironmentName = Environments.Development });
         foreach (Match block in Json().Matches(_cluster.Example.Text))
         {
             builder.Configuration.AddJsonStream(new MemoryStream(Encoding.UTF8.GetBytes(block.Groups["text"].Value)));
