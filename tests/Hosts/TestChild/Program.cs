@@ -24,5 +24,7 @@ return args switch
     ["parent", "until-stopped"] => await ParentProgram.RunUntilStoppedAsync(),
     ["parent", string count] => await ParentProgram.RunAsync(int.Parse(count)),
     ["signalled", ..] => await new SignalledProgram().RunAsync(),
+    ["key-for-own-writer"] =>
+        await NodeHost.RunAsync(["--create-key"], new NodeHostOptions { Output = TextWriter.Null }),
     _ => await NodeHost.RunAsync(args, StartActions.CreateHost()),
 };

@@ -18,6 +18,22 @@ internal sealed class HostKeyTests
         Assert.That(() => ClusterSecurity.FromKey(output.ToString().TrimEnd()), Throws.Nothing);
     }
 
+    [TestCase("nodegroups-node", "run --create-key >out", "600", "ngkey1_")]
+    [TestCase("nodegroups-node", ": >out; run --create-key 1<out || test $? = 1", "600", "")]
+    [TestCase("nodegroups-node", "run --help >out", "644", "Runs a node")]
+    [TestCase("nodegroups-testchild", "run key-for-own-writer >out", "644", "")]
+    [Platform("Linux")]
+    [Category("Slow")]
+    public async Task Host_should_restrict_only_a_file_that_gets_the_new_key(
+        string program, string script, string mode, string start)
+    {
+        RedirectedOutput output = await RedirectedOutput.OfAsync(
+            $"umask 022; {script}", Path.Combine(AppContext.BaseDirectory, $"{program}.dll"));
+
+        Assert.That(output.Mode, Is.EqualTo(mode));
+        Assert.That(output.Text, Does.StartWith(start));
+    }
+
     /// <summary>Applications read these variables, and a host may take the place of one.</summary>
     [TestCase("NodeGroups__Security__KeyFile", "missing.key", "missing.key")]
     [TestCase("NODEGROUPS__SECURITY__KEYFILES", "missing.key", "Security:KEYFILES is not a setting")]

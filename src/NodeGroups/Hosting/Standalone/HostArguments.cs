@@ -56,8 +56,11 @@ internal static class HostArguments
     /// </summary>
     public static string? FindTextToPrint(IReadOnlyList<string> args) =>
         args.Any(static one => one is "--help" or "-h") ? Usage
-        : args is [CreateKey] ? $"{ClusterSecurity.CreateKey()}{Environment.NewLine}"
+        : RequestsKey(args) ? $"{ClusterSecurity.CreateKey()}{Environment.NewLine}"
         : null;
+
+    /// <summary>Returns whether the text to print is a new cluster key.</summary>
+    public static bool RequestsKey(IReadOnlyList<string> args) => args is [CreateKey];
 
     /// <summary>Reads the arguments, and the configuration and variables that they override.</summary>
     /// <param name="args">The arguments.</param>
