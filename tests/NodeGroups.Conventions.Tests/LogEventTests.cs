@@ -10,6 +10,12 @@ public sealed partial class LogEventTests
     private const int First = 1000;
     private const int Last = 1999;
 
+    /// <summary>The events that only earlier releases log. Alerts may still match them, so no new event gets their IDs.
+    /// Only the upgrade steps may name them.</summary>
+    private static readonly int[] s_removed = [1034, 1061, 1420, 1429, 1601, 1602];
+
+    private static readonly string[] s_upgradePages = ["docs/upgrading.md", "docs/reference/older-releases.md"];
+
     [Test]
     public void Log_events_should_have_unique_ids_in_the_ranges()
     {
@@ -17,7 +23,7 @@ public sealed partial class LogEventTests
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(events.Select(one => one.EventId), Is.Unique);
+            Assert.That(events.Select(one => one.EventId).Concat(s_removed), Is.Unique);
             Assert.That(events.Select(one => one.EventId), Is.All.InRange(First, Last));
         }
     }
@@ -42,9 +48,10 @@ public sealed partial class LogEventTests
             .SelectMany(path => LoggerMessage().Matches(Repository.Read(path)))
             .Select(match => match.Groups[1].Value)];
         IEnumerable<string> named = Repository.Files(["docs"], ".md")
-            .SelectMany(path => NamedEvents().Matches(Repository.Read(path)))
-            .SelectMany(match => match.Groups[1].Captures)
-            .Select(capture => capture.Value)
+            .SelectMany(path => NamedEvents().Matches(Repository.Read(path))
+                .SelectMany(match => match.Groups[1].Captures)
+                .Select(capture => capture.Value)
+                .Except(s_upgradePages.Contains(path) ? s_removed.Select(id => $"{id}") : []))
             .Distinct();
 
         Assert.That(named, Is.Not.Empty.And.SubsetOf(events));
