@@ -152,7 +152,12 @@ internal sealed class RecipeCluster(
             .. joining,
             .. RecipeInstance.LogArguments,
         ]);
-        network?.Place(start, number);
+        if (network is not null)
+        {
+            start.Environment["NODEGROUPS_ALLOW_INSECURE_PEERS"] = "true";
+            network.Place(start, number);
+        }
+
         _instances.Add(new RecipeInstance(number, name, start));
         return _instances[^1];
     }
