@@ -9,7 +9,7 @@ namespace NodeGroups.Harness;
 /// <summary>Several hosts on this machine: network namespaces behind a router that can drop the packets between
 /// two of them. Needs Linux, root and <c>ip</c> of iproute2.</summary>
 /// <remarks>They reach each other and nothing else. Disposing removes them; a program that is killed leaves them
-/// behind, named <c>nodegroups-</c>, its process id and a number.</remarks>
+/// behind, named <c>nodegroups-</c>, its process id and numbers for the network and the host.</remarks>
 public sealed class HostNetwork : IDisposable
 {
     private const int CommandMilliseconds = 30_000;
@@ -19,8 +19,11 @@ public sealed class HostNetwork : IDisposable
     private const string SettingsFolder = "/etc/netns";
 
     private const int NetworkNamespace = 0x40000000;
+
+    private static int s_networks;
+
     private readonly string _prefix = string.Create(
-        CultureInfo.InvariantCulture, $"nodegroups-{Environment.ProcessId}-");
+        CultureInfo.InvariantCulture, $"nodegroups-{Environment.ProcessId}-{Interlocked.Increment(ref s_networks)}-");
 
     private readonly List<string> _names = [];
     private readonly List<string> _cuts = [];
