@@ -37,6 +37,7 @@ processes overload     publishers that are faster than their readers, with each 
 processes rates        the rate of each strategy among 50 nodes, beside that of the newest release
 processes orphans      the children of a killed parent
 processes together     ten processes with the same settings, which start at one moment
+processes starts       mistakes that startup must refuse, and restarts that must be as fast as with the newest release
 packages  install      the commands and programs of the README, in new projects, and the exact dependency of the simulator
 packages  released     the samples and examples of the newest release against the working tree, also the Aspire app host
 packages  native       the host, the cluster sample and an application with every integration as native programs
@@ -267,6 +268,14 @@ check_orphans() {
 
 check_together() {
   trial together --times 5
+}
+
+check_starts() {
+  local app=artifacts/bin/JobApp/release/JobApp.dll
+  require_namespaces
+  build_release "$newest_release"
+  build_released_host JobApp
+  trial starts --program "$app" --from "$released_tree/$app" --out artifacts/release-check/starts
 }
 
 check_fuzzer() {

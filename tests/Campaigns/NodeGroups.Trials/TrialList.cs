@@ -19,6 +19,7 @@ internal static class TrialList
         PodsCommand.Command,
         OrphanCommand.Command,
         TogetherCommand.Command,
+        StartsCommand.Command,
         OverloadCommand.Command,
         RatesCommand.Command,
         CompareCommand.Command,

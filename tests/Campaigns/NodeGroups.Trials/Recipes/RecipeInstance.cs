@@ -104,12 +104,19 @@ internal sealed class RecipeInstance : IAsyncDisposable
     /// <exception cref="RecipeFailedException">Its exit code is not 0.</exception>
     public async Task WaitForEndAsync(CancellationToken cancellationToken)
     {
-        int exitCode = await _program.WaitForExitAsync(cancellationToken);
-        EndedAt = DateTimeOffset.UtcNow;
+        int exitCode = await WaitForExitAsync(cancellationToken);
         if (exitCode != 0)
         {
             throw new RecipeFailedException($"{Name} stopped with exit code {exitCode}.");
         }
+    }
+
+    /// <summary>Waits for its end, and returns any exit code.</summary>
+    public async Task<int> WaitForExitAsync(CancellationToken cancellationToken)
+    {
+        int exitCode = await _program.WaitForExitAsync(cancellationToken);
+        EndedAt = DateTimeOffset.UtcNow;
+        return exitCode;
     }
 
     /// <summary>Sends SIGKILL at once, and waits for its end.</summary>
