@@ -18,6 +18,8 @@ internal static class HealthyStarts
         new("kill-all-three", static site => KillAsync(site, site.WithFolder, members: 3, victims: 3)),
         new("kill-new-container", static site => ReplaceContainerAsync(site, site.WithFolder)),
         new("kill-new-container-fixed-port", static site => ReplaceContainerAsync(site, Fixed(site.WithFolder))),
+        new("kill-release-new-container", static site =>
+            ReplaceContainerAsync(site, site.WithFolder with { Program = site.Release })),
         new("stale-web-server", static site =>
             TakePortAsync(site, site.Plain with { WebServer = $"http://{FixedAddress}" })),
         new("stale-other-cluster", static site =>
@@ -55,7 +57,7 @@ internal static class HealthyStarts
     {
         await site.FormAsync(settings);
         await site.EndAsync(isKill: true, site.Members[0]);
-        await site.RestartAsync(settings with { Container = 1 });
+        await site.RestartAsync(settings with { Container = 1, Program = site.Plain.Program });
     }
 
     /// <summary>An unrelated program takes the port in the file of a killed member.</summary>
