@@ -44,19 +44,20 @@ internal static class RefusedStarts
     private static async Task SplitAsync(StartSite site, Mistake mistake)
     {
         JobInstance first = await StartWorkerAsync(site, site.WithFolder, mistake);
-        JobInstance second = site.Launch(mistake.Apply(first.Settings) with { JoinTimeout = s_joinTimeout });
-        await site.WaitUntilAsync($"{second} ends", () => second.Process.HasCrashed || second.ReadyAt is not null);
+        JobInstance second = await TryStartAsync(site, mistake.Apply(first.Settings));
         Require(second.ReadyAt is null, $"{second} has become ready.");
         await RequireFailureAsync(site, second, $"{nameof(JoinFailedException)}: ", mistake.Cause);
         Require(!second.HasEverWorked, $"{second} has started the job.");
         await RequireUndisturbedAsync(site, first);
     }
 
-    /// <summary>A node of the release holds no file lock, so only its next write proves that it runs.</summary>
+    /// <summary>A node of the release holds no file lock, so only its next write proves that it runs. That write
+    /// can also come during the startup of the second instance, which then fails.</summary>
     private static async Task SplitReleaseAsync(StartSite site, Mistake mistake)
     {
+        string current = site.Plain.Program;
         JobInstance first = await StartWorkerAsync(site, site.WithFolder with { Program = site.Release }, mistake);
-        JobInstance second = site.Launch(mistake.Apply(first.Settings) with { Program = site.Plain.Program });
+        JobInstance second = await TryStartAsync(site, mistake.Apply(first.Settings with { Program = current }));
         await RequireFailureAsync(site, second, mistake.Cause);
         await RequireUndisturbedAsync(site, first);
     }
@@ -95,6 +96,14 @@ internal static class RefusedStarts
         JobInstance worker = site.Members[0];
         await site.WaitUntilAsync($"{worker} runs the job", () => worker.IsWorking);
         return worker;
+    }
+
+    /// <summary>Starts an instance with a short <c>JoinTimeout</c>, and waits until it is ready or has ended.</summary>
+    private static async Task<JobInstance> TryStartAsync(StartSite site, InstanceSettings settings)
+    {
+        JobInstance one = site.Launch(settings with { JoinTimeout = s_joinTimeout });
+        await site.WaitUntilAsync($"{one} is ready or ends", () => one.Process.HasCrashed || one.ReadyAt is not null);
+        return one;
     }
 
     private static async Task RequireFailureAsync(StartSite site, JobInstance instance, params string[] words)
