@@ -62,8 +62,8 @@ public sealed class JoinFailedException : Exception
             failures);
 
     internal static JoinFailedException StartedSecondCluster(SeedFailure failure) => new(
-        "The node has stopped, because it started a second cluster. The seeds folder shows an older node that it "
-            + $"cannot join. {failure.Seed}: {failure.Reason}",
+        "The node has stopped, because it started a second cluster. It cannot join the older node at "
+            + $"{failure.Seed}: {failure.Reason}",
         [failure]);
 
     internal static JoinFailedException TooFewMembers(
