@@ -69,7 +69,8 @@ internal sealed class OptionsBindingTests
     public void Option_should_be_read_through_the_options_pattern_with_or_without_AddNodeGroups(string path)
     {
         (string before, Type type) = Tell(new NodeOptions(), path);
-        IConfigurationSection section = Configure((path, OtherThan(before, type))).GetSection("Node");
+        IConfiguration all = Configure((path, OtherThan(before, type)));
+        IConfigurationSection section = all.GetSection("Node");
         Action<IServiceCollection>[] ways =
         [
             services => services.Configure<NodeOptions>(section),
@@ -80,9 +81,9 @@ internal sealed class OptionsBindingTests
         string[] expected = Describe(services => services.AddNodeGroups(section));
         Assert.That(ways.Select(Describe), Is.All.EqualTo(expected));
 
-        static string[] Describe(Action<IServiceCollection> add)
+        string[] Describe(Action<IServiceCollection> add)
         {
-            NodeOptions options = Programs.Application([], add);
+            NodeOptions options = Programs.Application([], services => add(services.AddSingleton(all)));
             int arguments = options.Processes.LaunchProfiles.Values.Sum(static profile => profile.Arguments.Count);
             string counts = $"{options.Seeds.Count} seeds, {arguments} arguments";
             return [.. Paths.Select(one => Tell(options, one).Text), counts];

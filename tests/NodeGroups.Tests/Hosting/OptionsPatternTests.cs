@@ -53,6 +53,43 @@ internal sealed class OptionsPatternTests
             static services => services.Configure<NodeOptions>(Programs.Section("Name=bound", "Seeds:0=bound:1"))),
         Has.Property("Name").EqualTo("bound").And.Property("Seeds").EqualTo(new[] { new NodeAddress("bound", 1) }));
 
+    [Test]
+    public void Bound_section_should_mean_the_same_as_for_AddNodeGroups() => Assert.That(
+        Programs.Application([], static services =>
+            Bind(services, Programs.Section("CallbackLease=24:00:00"))).CallbackLease,
+        Is.EqualTo(TimeSpan.FromDays(1)));
+
+    /// <summary>The binder that the compiler generates for Native AOT sets no address, but sets this
+    /// property.</summary>
+    [Test]
+    public void Settings_that_the_binder_skips_should_apply_before_the_code_that_follows_it()
+    {
+        HostApplicationBuilder builder = CreateBuilder("Listen=10.0.0.5:7400", "Name=configured");
+        builder.Services.Configure<NodeOptions>(options =>
+        {
+            options.SecuritySection = builder.Configuration.GetSection("NodeGroups:Security");
+            options.Name = "code";
+        });
+        using IHost host = builder.Build();
+
+        NodeOptions options = NodeGroupsServiceCollectionExtensions.Configure(host.Services);
+
+        Assert.That((options.Listen, options.Name), Is.EqualTo((NodeAddress.Parse("10.0.0.5:7400"), "code")));
+    }
+
+    [Test]
+    public void Section_of_another_configuration_should_not_be_replaced_by_that_of_the_application()
+    {
+        HostApplicationBuilder builder = CreateBuilder("Name=application");
+        builder.Services.Configure<NodeOptions>(Programs.Section("Name=other"));
+        using IHost host = builder.Build();
+
+        NodeOptions options = NodeGroupsServiceCollectionExtensions.Configure(host.Services);
+
+        Assert.That(options.Name, Is.EqualTo("other"));
+        Assert.That(options.ConfigurationProblems, Is.Empty);
+    }
+
     [TestCase("Zone=east", ExpectedResult = false)]
     [TestCase("Name=node", ExpectedResult = true)]
     public bool Binder_should_set_the_name_only_if_the_section_has_one(string setting) =>
@@ -121,6 +158,12 @@ internal sealed class OptionsPatternTests
                 options.Name = provider.GetRequiredService<IOptions<NodeOptions>>().Value.Zone!));
 
         Assert.That(options.Name, Is.EqualTo("east"));
+    }
+
+    private static void Bind(IServiceCollection services, IConfigurationSection section)
+    {
+        IConfiguration all = new ConfigurationBuilder().AddInMemoryCollection(section.AsEnumerable()).Build();
+        services.AddSingleton(all).AddOptions<NodeOptions>().BindConfiguration(section.Path);
     }
 
     private static HostApplicationBuilder CreateBuilder(params string[] settings)

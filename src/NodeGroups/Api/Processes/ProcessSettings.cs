@@ -65,16 +65,6 @@ public sealed class ProcessSettings
             _unreadableProfiles = value?.GetChildren()
                 .Where(profile => !LaunchProfiles.ContainsKey(profile.Key))
                 .Select(profile => $"{profile.Path} cannot be read, because a value in it has the wrong type.") ?? [];
-            foreach (IConfigurationSection profile in value?.GetChildren() ?? [])
-            {
-                // The binder appends to a list, which would repeat the arguments of a section that was read before.
-                string[] arguments =
-                    [.. profile.GetSection("Arguments").GetChildren().Select(static one => one.Value ?? "")];
-                if (arguments.Length > 0 && LaunchProfiles.TryGetValue(profile.Key, out NodeProcessOptions? bound))
-                {
-                    LaunchProfiles[profile.Key] = bound with { Arguments = arguments };
-                }
-            }
         }
     }
 

@@ -11,6 +11,9 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
 {
     private readonly IConfiguration? _configuration = provider.GetService<IConfiguration>();
 
+    /// <summary>The paths of the sections that .NET's binder has bound.</summary>
+    private readonly List<string> _bound = [];
+
     /// <summary>Gets the sections that were passed to <c>AddNodeGroups</c>.</summary>
     public IReadOnlyList<IConfiguration> Sections { get; } =
         [.. provider.GetServices<NodeOptionsSection>().Select(static one => one.Configuration)];
@@ -23,19 +26,23 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
         {
             if (step is NodeOptionsSetup setup)
             {
+                options.OnBound = security => RecordBinding(security);
                 setup.Run(options);
             }
             else
             {
-                RunChecked(step);
+                options.OnBound = ReadAgain;
+                step.Configure(options);
             }
         }
 
+        options.OnBound = ReadAgain;
         foreach (IPostConfigureOptions<NodeOptions> step in provider.GetServices<IPostConfigureOptions<NodeOptions>>())
         {
             step.PostConfigure(Options.DefaultName, options);
         }
 
+        options.OnBound = null;
         AddProblems(FindMisspeltSections());
     }
 
@@ -43,21 +50,41 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
     public void Validate() => AddProblems(provider.GetServices<IValidateOptions<NodeOptions>>()
         .SelectMany(validator => validator.Validate(Options.DefaultName, options)?.Failures ?? []));
 
-    /// <summary>Runs a <c>Configure</c>. If it binds the section <c>NodeGroups</c>, that section is also checked,
-    /// because the binder ignores unknown settings. A section with another name may be shared with other
-    /// options.</summary>
-    private void RunChecked(IConfigureOptions<NodeOptions> step)
+    /// <summary>Records the section that the binder has bound.</summary>
+    /// <returns>That section; null if it is not part of the application's configuration.</returns>
+    private IConfigurationSection? RecordBinding(IConfigurationSection security)
     {
-        int known = options.BoundSections.Count;
-        step.Configure(options);
-        foreach (string path in options.BoundSections.Skip(known))
+        // All sections of one configuration share its reload token.
+        if (ConfigurationPath.GetParentPath(security.Path) is not { } path
+            || security.GetReloadToken() != _configuration?.GetReloadToken())
         {
-            if (_configuration?.GetSection(path) is { } section && OptionsReader.IsDefaultSection(section))
-            {
-                NodeOptions scratch = new();
-                OptionsReader.Read(section, scratch);
-                AddProblems(scratch.ConfigurationProblems);
-            }
+            return null;
+        }
+
+        _bound.Add(path);
+        return _configuration.GetSection(path);
+    }
+
+    /// <summary>Reads a bound section as <c>AddNodeGroups</c> does. The binder ignores unknown settings, and reads
+    /// 24:00:00 as 24 days. In Native AOT, it also skips addresses and strategies.</summary>
+    private void ReadAgain(IConfigurationSection security)
+    {
+        if (RecordBinding(security) is not { } section)
+        {
+            return;
+        }
+
+        IReadOnlyList<string> before = options.ConfigurationProblems;
+        OptionsReader.Read(section, options);
+        options.ConfigurationProblems = before;
+
+        // A section with another name may be shared with other options.
+        if (OptionsReader.IsDefaultSection(section))
+        {
+            // An error gives the option's value as an example, which must not be what the binder has misread.
+            NodeOptions defaults = new();
+            OptionsReader.Read(section, defaults);
+            AddProblems(defaults.ConfigurationProblems);
         }
     }
 
@@ -70,7 +97,7 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
 
         IConfigurationSection[] passed = [.. Sections.OfType<IConfigurationSection>()];
         MisspeltSections misspelt =
-            new(_configuration, [.. passed.Select(static one => one.Path), .. options.BoundSections]);
+            new(_configuration, [.. passed.Select(static one => one.Path), .. _bound]);
         List<string?> problems = [.. passed.Select(misspelt.Describe)];
 
         // Binding registers this service. It does not reveal a section that is missing, so assume the usual name.

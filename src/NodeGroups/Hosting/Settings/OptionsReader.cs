@@ -66,7 +66,7 @@ internal sealed class OptionsReader(NodeOptions options)
         ["Tags"] = new(
             static (options, section, problems) => TagReader.Read(section, options.Tags, problems), static () => []),
         ["Security"] = new(
-            static (options, section, _) => options.SecuritySection = section,
+            static (options, section, _) => options.ReadSecurity(section),
             static () => ConfiguredSecurity.Settings),
         ["Membership"] = new(
             static (options, section, problems) =>
