@@ -12,7 +12,9 @@ internal sealed class MisspeltSectionTests
     [TestCase("Shop:NodeGroups", "Shop:NodeGroup:Name Shop:NodeGroup:Colour", "Did you mean Shop:NodeGroup?")]
     [TestCase("NodeGroups", "NodeGroups:Name NodeGroup:Zone", "section NodeGroup. Did you mean NodeGroups?")]
     [TestCase("NodeGroups", "NodeGroups:Name nodegruops:Zone", "section nodegruops. Did you mean NodeGroups?")]
-    [TestCase("bind NodeGroups", "NodeGroup:Name", "section NodeGroup. Did you mean NodeGroups?")]
+    [TestCase("NodeGroups", "NodeGroups:Name NodesGroup:SeedsFolder NodesGroup:Comment", "Did you mean NodeGroups?")]
+    [TestCase("bind NodeGroups", "NodesGroup:Name", "has no section NodeGroups. Did you mean NodesGroup?")]
+    [TestCase("bind NodeGroup", "NodeGroups:Name", "does not exist. Did you mean NodeGroups?")]
     [TestCase("bind NodeGroups", "NodeGroups:Name NodesGroups:Zone", "section NodesGroups. Did you mean NodeGroups?")]
     public async Task Misspelt_section_should_fail_the_startup(string sections, string settings, string problem)
     {
@@ -31,6 +33,8 @@ internal sealed class MisspeltSectionTests
     [TestCase("NodeGroups NodeGroupsDev", "NodeGroups:Name")]
     [TestCase("NodeGroups", "NodeGroups:Name _NodeGroups:Name NodeGroups2:Name NodeGroupsOld:Name")]
     [TestCase("NodeGroups", "NodeGroups:Name NodeGroup:Name NodeGroup:InstanceType")]
+    [TestCase("NodeGroups", "_NodeGroups:Name NodeGroups2:Name NodeGroupsOld:Name")]
+    [TestCase("NodeGroups", "LogGroups:Security AdGroups:Security RoleGroups:Name NewsGroups:Tags")]
     [TestCase("Node1", "Node1:Name Node2:Name")]
     public async Task Missing_or_similar_section_with_another_purpose_should_not_fail_the_startup(
         string sections, string settings)
@@ -40,6 +44,19 @@ internal sealed class MisspeltSectionTests
         INode node = await services.StartNodeAsync();
 
         Assert.That(node.GetHealth().IsReady);
+    }
+
+    [Test]
+    public void Environment_variable_should_not_make_a_missing_bound_section_look_misspelt()
+    {
+        IConfiguration all = new ConfigurationBuilder().AddInMemoryCollection([new("NodeGroups:Name", "a")]).Build();
+
+        NodeOptions options = Programs.Application(
+            Programs.Variables("NodeGroups__Name=a"),
+            services => services.AddSingleton(all).AddOptions<NodeOptions>().BindConfiguration("Cluster"));
+
+        Assert.That(options, Has.Property("Name").EqualTo("a"));
+        Assert.That(options.ConfigurationProblems, Is.Empty);
     }
 
     /// <param name="sections">The sections that are passed to <c>AddNodeGroups</c>, or "bind" and one section.</param>

@@ -7,7 +7,7 @@ namespace NodeGroups;
 /// <summary>Applies what an application has registered for <see cref="NodeOptions"/>, in the order of .NET's options
 /// pattern. <c>IOptionsFactory</c> cannot do that, because the node's options start from the environment
 /// variables.</summary>
-internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions options)
+internal sealed class RegisteredOptions(IServiceProvider provider, NodeVariables variables, NodeOptions options)
 {
     private readonly IConfiguration? _configuration = provider.GetService<IConfiguration>();
 
@@ -54,15 +54,15 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
     /// <returns>That section; null if it is not part of the application's configuration.</returns>
     private IConfigurationSection? RecordBinding(IConfigurationSection security)
     {
-        // All sections of one configuration share its reload token.
-        if (ConfigurationPath.GetParentPath(security.Path) is not { } path
-            || security.GetReloadToken() != _configuration?.GetReloadToken())
+        if (ConfigurationPath.GetParentPath(security.Path) is not { } path)
         {
             return null;
         }
 
         _bound.Add(path);
-        return _configuration.GetSection(path);
+
+        // All sections of one configuration share its reload token.
+        return security.GetReloadToken() == _configuration?.GetReloadToken() ? _configuration.GetSection(path) : null;
     }
 
     /// <summary>Reads a bound section as <c>AddNodeGroups</c> does. The binder ignores unknown settings, and reads
@@ -96,19 +96,29 @@ internal sealed class RegisteredOptions(IServiceProvider provider, NodeOptions o
         }
 
         IConfigurationSection[] passed = [.. Sections.OfType<IConfigurationSection>()];
-        MisspeltSections misspelt =
-            new(_configuration, [.. passed.Select(static one => one.Path), .. _bound]);
+        MisspeltSections misspelt = new(_configuration, [.. passed.Select(static one => one.Path), .. _bound]);
         List<string?> problems = [.. passed.Select(misspelt.Describe)];
 
         // Binding registers this service. It does not reveal a section that is missing, so assume the usual name.
         if (!passed.Any(OptionsReader.IsDefaultSection)
             && provider.GetService<IOptionsChangeTokenSource<NodeOptions>>() is not null)
         {
-            problems.Add(misspelt.DescribeTypo(_configuration.GetSection(OptionsReader.DefaultSection)));
+            IConfigurationSection usual = _configuration.GetSection(OptionsReader.DefaultSection);
+            problems.Add(misspelt.Describe(usual));
+            if (passed.Length + _bound.Count == 0 && usual.GetChildren().Any(IsIgnored))
+            {
+                problems.Add($"The section that is bound to NodeOptions does not exist. Did you mean {usual.Path}?");
+            }
         }
 
         return problems.OfType<string>();
     }
+
+    /// <summary>Returns whether a setting of an unread section has no effect. Environment variables apply
+    /// anyway.</summary>
+    private bool IsIgnored(IConfigurationSection setting) =>
+        OptionsReader.IsOptionOrSection(setting.Key) && !variables.HasLong(setting.Key)
+        && setting.AsEnumerable().Any(static one => !string.IsNullOrWhiteSpace(one.Value));
 
     private void AddProblems(IEnumerable<string> problems) =>
         options.ConfigurationProblems = [.. options.ConfigurationProblems, .. problems];

@@ -4,47 +4,54 @@ namespace NodeGroups;
 
 /// <summary>Finds sections of node options that nothing reads because their names are misspelt. Each instance would
 /// otherwise start alone, with the default settings.</summary>
+/// <remarks>A finding fails the startup, so both the name and the content must point to the node.</remarks>
 /// <param name="all">The application's configuration.</param>
 /// <param name="read">The paths of the sections that are read, and so are not misspelt.</param>
 internal sealed class MisspeltSections(IConfiguration all, IReadOnlyCollection<string> read)
 {
-    /// <summary>Returns the error for a section that was passed to <c>AddNodeGroups</c>; null if there is
-    /// none.</summary>
+    private const int MostEdits = 2;
+
+    /// <summary>The options that other sections are unlikely to have, in contrast to <c>Name</c>.</summary>
+    private static readonly string[] s_distinctive = ["Seeds", "SeedsFile", "SeedsFolder", "Listen", "Advertise"];
+
+    /// <summary>Returns the error for a section that the node is meant to read; null if there is none.</summary>
     public string? Describe(IConfigurationSection wanted)
     {
-        if (wanted.Exists())
+        IConfiguration parent = ConfigurationPath.GetParentPath(wanted.Path) is { } path ? all.GetSection(path) : all;
+        IEnumerable<IConfigurationSection> similar = parent.GetChildren()
+            .Where(sibling => !read.Contains(sibling.Path, StringComparer.OrdinalIgnoreCase))
+            .Where(sibling => IsTypo(sibling, wanted));
+        if (!wanted.Exists())
         {
-            return OptionsReader.IsDefaultSection(wanted) ? DescribeTypo(wanted) : null;
+            return similar.FirstOrDefault(static sibling => sibling.GetChildren().Any(IsOption)) is { } meant
+                ? $"The configuration has no section {wanted.Path}. Did you mean {PrintableText.From(meant.Path)}?"
+                : null;
         }
 
-        IEnumerable<string> candidates = FindUnreadSiblings(wanted)
-            .Where(static sibling => sibling.GetChildren().Any(IsOption)).Select(static sibling => sibling.Path);
-        return SettingNames.FindNearest(wanted.Key, candidates) is { } similar
-            ? $"The configuration has no section {wanted.Path}. Did you mean {PrintableText.From(similar)}?"
+        // One environment variable is enough for the right section to exist. But a program with its own names, such as
+        // Node1 and Node2, may choose between similar sections.
+        return OptionsReader.IsDefaultSection(wanted) && similar.FirstOrDefault(IsClearlyForNode) is { } typo
+            ? $"The node does not read the configuration section {PrintableText.From(typo.Path)}. Did you mean "
+                + $"{wanted.Path}?"
             : null;
     }
 
-    /// <summary>Returns the error for a section that differs from <c>NodeGroups</c> by one typo; null if there is
-    /// none.</summary>
-    /// <remarks>The right section may exist as well, for example through one environment variable. So this rule is
-    /// strict: a name that only adds to the right name, as a disabled copy does, is not a typo.</remarks>
-    public string? DescribeTypo(IConfigurationSection wanted)
+    /// <summary>Returns whether two names differ by a typo. A name that only adds to the right name, as that of a
+    /// disabled copy does, is none.</summary>
+    private static bool IsTypo(IConfigurationSection sibling, IConfigurationSection wanted)
     {
-        IConfigurationSection? typo = FindUnreadSiblings(wanted).FirstOrDefault(sibling =>
-            !sibling.Key.Contains(wanted.Key, StringComparison.OrdinalIgnoreCase)
-            && SettingNames.CountEdits(sibling.Key.ToUpperInvariant(), wanted.Key.ToUpperInvariant()) == 1
-            && sibling.GetChildren().Any() && sibling.GetChildren().All(IsOption));
-        return typo is null
-            ? null
-            : $"The node does not read the configuration section {PrintableText.From(typo.Path)}. Did you mean "
-                + $"{wanted.Path}?";
+        (string name, string right) = (sibling.Key.ToUpperInvariant(), wanted.Key.ToUpperInvariant());
+        bool isCopy = name.Contains(right, StringComparison.Ordinal) && !OptionsReader.IsDefaultSection(sibling);
+        return name != right && !isCopy && name.FirstOrDefault() == right.FirstOrDefault()
+            && SettingNames.CountEdits(name, right) <= Math.Min(MostEdits, right.Length / 3);
+    }
+
+    private static bool IsClearlyForNode(IConfigurationSection section)
+    {
+        IConfigurationSection[] settings = [.. section.GetChildren()];
+        return settings.Any(static setting => s_distinctive.Contains(setting.Key, StringComparer.OrdinalIgnoreCase))
+            || (settings.Length > 0 && settings.All(IsOption));
     }
 
     private static bool IsOption(IConfigurationSection setting) => OptionsReader.IsOptionOrSection(setting.Key);
-
-    private IEnumerable<IConfigurationSection> FindUnreadSiblings(IConfigurationSection wanted)
-    {
-        IConfiguration parent = ConfigurationPath.GetParentPath(wanted.Path) is { } path ? all.GetSection(path) : all;
-        return parent.GetChildren().Where(sibling => !read.Contains(sibling.Path, StringComparer.OrdinalIgnoreCase));
-    }
 }
