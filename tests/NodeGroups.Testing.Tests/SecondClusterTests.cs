@@ -40,6 +40,21 @@ internal sealed class SecondClusterTests
         });
 
     [Test]
+    public Task First_node_should_start_although_an_unreachable_node_registers_meanwhile() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            // The silent address keeps the first node waiting.
+            cluster.Crash(await StartAsync(cluster, "crashed"));
+            await cluster.DelayAsync(Seconds(25));
+            Task<TestHost> first = StartAsync(cluster, "first", s_own);
+            await cluster.DelayAsync(Seconds(1));
+
+            await UnreachableNode.StartAsync(cluster, s_other, showsLock: true);
+
+            Assert.That(await FindFailureAsync(first), Is.Null);
+        });
+
+    [Test]
     public Task Node_should_start_soon_after_the_unreachable_node_has_ended(
         [Values] bool hasSamePort, [Values] bool isKilled) =>
         TestCluster.RunAsync(1, (hasSamePort, isKilled), static async (cluster, given) =>
