@@ -19,6 +19,8 @@ internal sealed class SplitWatch
     /// time of their file when that was first known.</summary>
     private readonly Dictionary<Peer, DateTimeOffset?> _older;
 
+    private bool _hasStopped;
+
     private SplitWatch(Node node, SeedFolderEntry entry, Action stop)
     {
         (_node, _entry, _stop) = (node, entry, stop);
@@ -26,6 +28,8 @@ internal sealed class SplitWatch
     }
 
     private IReadOnlyList<NodeAddress> Unjoinable => _node.Runtime.Machine.UnjoinableSeeds;
+
+    private bool CanBeSplit => _node.HasStarted && !_node.Context.History.HasHadMember && !_node.Context.IsStopping;
 
     /// <summary>Watches a node that has not been run yet.</summary>
     /// <param name="node">The node.</param>
@@ -65,8 +69,7 @@ internal sealed class SplitWatch
     /// <summary>Checks the latest listing. The entry never calls this method concurrently.</summary>
     private void Check()
     {
-        bool isEnding = _node.Context.IsStopping || _node.Failure is not null;
-        if (!_node.HasStarted || _node.Context.History.HasHadMember || isEnding)
+        if (!CanBeSplit)
         {
             return;
         }
@@ -75,7 +78,8 @@ internal sealed class SplitWatch
         {
             if (listed.Seed.Address == _node.Address || ObserveWrite(listed))
             {
-                Stop(listed.Seed.Address);
+                // Use another thread, because the application's callbacks may block.
+                _node.Context.Loops.StartOnce("checking for a second cluster", () => StopIfSplitAsync(listed.Peer));
                 return;
             }
         }
@@ -97,17 +101,24 @@ internal sealed class SplitWatch
         return isSplit && listed.Written > first;
     }
 
-    private void Stop(NodeAddress other)
+    private async Task StopIfSplitAsync(Peer other)
     {
-        string problem = Explain(other, _node.Context.DialProblems.Find(other))!;
-        _node.Failure = JoinFailedException.StartedSecondCluster(new SeedFailure(other, problem));
-        NodeLog.SecondCluster(_node.Context.Logger, other, problem);
-
-        // Use another thread, because the application's callbacks may block, and its shutdown removes the entry.
-        _node.Context.Loops.StartOnce("stopping the application", () =>
+        if (await IsReachableAsync(other).ConfigureAwait(false) || !CanBeSplit
+            || Interlocked.Exchange(ref _hasStopped, true))
         {
-            _stop();
-            return Task.CompletedTask;
-        });
+            return;
+        }
+
+        string problem = Explain(other.Address, _node.Context.DialProblems.Find(other.Address))!;
+        _node.Failure = JoinFailedException.StartedSecondCluster(new SeedFailure(other.Address, problem));
+        NodeLog.SecondCluster(_node.Context.Logger, other.Address, problem);
+        _stop();
     }
+
+    /// <summary>Dials a node again. The latest failure may predate the write, and a file without an ID does not show
+    /// that a new process has written it.</summary>
+    private async Task<bool> IsReachableAsync(Peer other) =>
+        _node.Context.Transport is IInspectableTransport transport
+        && await transport.QueryAsync(other.Address).ConfigureAwait(false) is { IsNone: false } found
+        && found != _node.Id && (other.Id.IsNone || found == other.Id);
 }

@@ -1,4 +1,7 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Hosting;
+using NodeGroups.Runtime;
 using NodeGroups.Tests.Processes;
 
 namespace NodeGroups.Tests;
@@ -43,6 +46,30 @@ internal sealed class SplitWatchTests
         Assert.That(code, Is.EqualTo(NodeExitCode.JoinFailed));
         Assert.That(error.ToString(), Does.Match($"error: .*{Cause}"));
     });
+
+    /// <summary>Such a file has no ID, so only a dial shows that its writer is not the process that was
+    /// killed.</summary>
+    [Test]
+    public async Task Node_should_keep_running_if_a_successor_writes_a_file_of_version_1()
+    {
+        using TemporaryFolder folder = new();
+        using Socket reserved = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        reserved.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        NodeAddress address = NodeAddress.Loopback(((IPEndPoint)reserved.LocalEndPoint!).Port);
+        SeedFolder seeds = new(new ProcessSharedDisk(), folder.Path("seeds"), "default");
+        DateTime written = seeds.Write(address).UtcDateTime;
+        string file = Directory.GetFiles(seeds.Folder).Single();
+        await using Node node = await Node.StartAsync(new NodeOptions { SeedsFolder = folder.Path("seeds") });
+        await node.SeedFolderEntry!.FindAsync(CancellationToken.None);
+
+        reserved.Close();
+        await using Node successor = await Node.StartAsync(new NodeOptions { Listen = address });
+        File.SetLastWriteTimeUtc(file, written.AddSeconds(1));
+        await node.SeedFolderEntry.FindAsync(CancellationToken.None);
+
+        await node.All.WaitForMembersAsync(2);
+        Assert.That(node.Failure, Is.Null);
+    }
 
     private static async Task RunWithOlderNodeAsync(Func<Action<NodeOptions>, Task> runYounger)
     {
