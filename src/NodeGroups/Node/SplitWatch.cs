@@ -15,19 +15,21 @@ internal sealed class SplitWatch
     private readonly SeedFolderEntry _entry;
     private readonly Action _stop;
 
-    /// <summary>The nodes that were listed before this node started. For those that it cannot join, the value is the
-    /// time of their file when that was first known.</summary>
-    private readonly Dictionary<Peer, DateTimeOffset?> _older;
+    /// <summary>The nodes that were listed before this node started.</summary>
+    private readonly IReadOnlyList<ListedNode> _older;
+
+    /// <summary>The older nodes that this node cannot join, as they were listed when that was first known.</summary>
+    private readonly Dictionary<NodeAddress, ListedNode> _split = [];
 
     private bool _hasStopped;
 
     private SplitWatch(Node node, SeedFolderEntry entry, Action stop)
     {
         (_node, _entry, _stop) = (node, entry, stop);
-        _older = entry.Listed.ToDictionary(static listed => listed.Peer, static DateTimeOffset? (_) => null);
+        _older = entry.Listed;
     }
 
-    private IReadOnlyList<NodeAddress> Unjoinable => _node.Runtime.Machine.UnjoinableSeeds;
+    private IReadOnlyList<RegisteredSeed> Unjoinable => _node.Runtime.Machine.UnjoinableSeeds;
 
     private bool CanBeSplit => _node.HasStarted && !_node.Context.History.HasHadMember && !_node.Context.IsStopping;
 
@@ -62,9 +64,7 @@ internal sealed class SplitWatch
     }
 
     private string? Refine(NodeAddress address, string? problem) =>
-        Unjoinable.Contains(address) && _entry.Listed.Any(one => one.Seed.IsRunning && one.Seed.Address == address)
-            ? Explain(address, problem)
-            : problem;
+        Unjoinable.Any(seed => seed.IsRunning && seed.Address == address) ? Explain(address, problem) : problem;
 
     /// <summary>Checks the latest listing. The entry never calls this method concurrently.</summary>
     private void Check()
@@ -79,7 +79,7 @@ internal sealed class SplitWatch
             if (listed.Seed.Address == _node.Address || ObserveWrite(listed))
             {
                 // Use another thread, because the application's callbacks may block.
-                _node.Context.Loops.StartOnce("checking for a second cluster", () => StopIfSplitAsync(listed.Peer));
+                _node.Context.Loops.StartOnce("checking for a second cluster", () => StopIfSplitAsync(listed.Seed));
                 return;
             }
         }
@@ -89,19 +89,23 @@ internal sealed class SplitWatch
     /// <returns>Whether that node has written its file after it turned out that this node cannot join it.</returns>
     private bool ObserveWrite(ListedNode listed)
     {
-        if (!_older.TryGetValue(listed.Peer, out DateTimeOffset? first))
+        (NodeAddress address, NodeId id, _) = listed.Seed;
+
+        // A node on loopback can still connect to a node that listens on the network, so the two will merge.
+        bool willConnect = IsLoopback(address) && !IsLoopback(_node.Address);
+        if (willConnect || !_older.Any(older => IsSameNode(older.Seed)) || !Unjoinable.Any(IsSameNode))
         {
+            _split.Remove(address);
             return false;
         }
 
-        // A node on loopback can still connect to a node that listens on the network, so the two will merge.
-        bool willConnect = IsLoopback(listed.Seed.Address) && !IsLoopback(_node.Address);
-        bool isSplit = !willConnect && Unjoinable.Contains(listed.Seed.Address);
-        _older[listed.Peer] = isSplit ? first ?? listed.Written : null;
-        return isSplit && listed.Written > first;
+        _split.TryAdd(address, listed);
+        return listed.Written > _split[address].Written;
+
+        bool IsSameNode(RegisteredSeed seed) => seed.Address == address && seed.Id == id;
     }
 
-    private async Task StopIfSplitAsync(Peer other)
+    private async Task StopIfSplitAsync(RegisteredSeed other)
     {
         if (await IsReachableAsync(other).ConfigureAwait(false) || !CanBeSplit
             || Interlocked.Exchange(ref _hasStopped, true))
@@ -117,7 +121,7 @@ internal sealed class SplitWatch
 
     /// <summary>Dials a node again. The latest failure may predate the write, and a file without an ID does not show
     /// that a new process has written it.</summary>
-    private async Task<bool> IsReachableAsync(Peer other) =>
+    private async Task<bool> IsReachableAsync(RegisteredSeed other) =>
         _node.Context.Transport is IInspectableTransport transport
         && await transport.QueryAsync(other.Address).ConfigureAwait(false) is { IsNone: false } found
         && found != _node.Id && (other.Id.IsNone || found == other.Id);
