@@ -34,7 +34,8 @@ internal sealed class CrashLoop(Shop shop) : Incident(shop)
     }
 }
 
-/// <summary>A machine crashes, and returns while the name of the seed nodes lists none. The members have to find it.</summary>
+/// <summary>A machine crashes, and returns while the name of the seed nodes lists none. Its address does not
+/// prove that it belongs to the cluster, so it has to merge once the name lists the instances again.</summary>
 internal sealed class ReturnWithoutSeeds(Shop shop) : Incident(shop)
 {
     public override bool CanStart => base.CanStart && Shop.Settings.Seeds == SeedChoice.ReadyName;
@@ -50,12 +51,11 @@ internal sealed class ReturnWithoutSeeds(Shop shop) : Incident(shop)
         Fleet.TryKill(victim, isSilent: true);
         await Cluster.DelayAsync(Referee.Draw(30, 90));
         await Fleet.RestartAsync(victim);
+        Fleet.IsNameEmpty = false;
         if (IsAlone)
         {
             await Cluster.UntilAsync(() => victim.Node.All.View.Members.Count == Fleet.Instances.Count, TimeSpan.FromMinutes(1));
         }
-
-        Fleet.IsNameEmpty = false;
     }
 }
 
