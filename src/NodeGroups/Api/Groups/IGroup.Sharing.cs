@@ -7,6 +7,7 @@ namespace NodeGroups;
 public partial interface IGroup
 {
     /// <summary>Gets the schedules of this group that run on this node.</summary>
+    /// <remarks>Equal schedules of different nodes are listed separately, although they share their runs.</remarks>
     IReadOnlyList<Schedule> Schedules { get; }
 
     /// <summary>Opens a map of the group's shared values.</summary>
@@ -67,6 +68,8 @@ public partial interface IGroup
     /// <remarks>
     /// <para>The schedule belongs to the group: members that join later run it at the same times, and it continues if
     /// the node that created it leaves. It ends when the group loses its last member.</para>
+    /// <para>If other nodes create an equal schedule, each member still runs the method once per interval; see
+    /// <see href="../docs/services.md#create-a-schedule-at-startup">create a schedule at startup</see>.</para>
     /// <para>Runs do not overlap on a member. Runs that are due while another run is in progress are skipped and
     /// counted. A run that fails is logged and counted, and the schedule continues; see
     /// <see cref="NodeStatus.Schedules"/>.</para>
@@ -94,9 +97,13 @@ public partial interface IGroup
     /// <param name="options">The delay of the first message, and the key.</param>
     /// <param name="cancellationToken">Cancels waiting. The schedule may still be created.</param>
     /// <returns>The schedule. Any member can cancel it by its ID or key.</returns>
-    /// <remarks>This node publishes the message while it is a member. Otherwise, and always for a schedule with a
-    /// <see cref="ScheduleOptions.Key"/>, the member with the smallest ID does. While the members' views differ, a
-    /// message can be published twice or not at all.</remarks>
+    /// <remarks>
+    /// <para>If other nodes create an equal schedule, the group still publishes one message per interval; see
+    /// <see href="../docs/services.md#create-a-schedule-at-startup">create a schedule at startup</see>.</para>
+    /// <para>One of the creators publishes the message while it is a member. Otherwise, and always for a schedule with
+    /// a <see cref="ScheduleOptions.Key"/>, the member with the smallest ID does. While the members disagree about the
+    /// publisher, a message can be published twice or not at all.</para>
+    /// </remarks>
     /// <exception cref="ArgumentException">The interval, an option or the message's size is out of range, or the topic
     /// uses raw bytes.</exception>
     /// <exception cref="CallFailedException">No member accepted the schedule, or this node is a member and rejected the
@@ -112,6 +119,8 @@ public partial interface IGroup
         CancellationToken cancellationToken = default);
 
     /// <summary>Cancels a schedule on every member. A run in progress is cancelled, too.</summary>
+    /// <remarks>If another node has created an equal schedule, the runs continue until that one is cancelled, too.
+    /// </remarks>
     /// <param name="schedule">The schedule's ID.</param>
     /// <param name="cancellationToken">Cancels waiting. The members still cancel the schedule.</param>
     /// <returns>For each member, whether the schedule ran there, or an error.</returns>

@@ -15,7 +15,8 @@ public sealed record ScheduleOptions
     public static ScheduleOptions Default { get; } = new();
 
     /// <summary>Gets the time from the creation of a <see href="../docs/services.md#schedules">schedule</see> to its
-    /// first run. If not set, the first run comes after one interval.</summary>
+    /// first run. If not set, the first run comes after one interval. The delay applies only when the schedule is first
+    /// created: if the group already runs an equal schedule, its run times stay.</summary>
     /// <value>Null by default: one interval. Up to 30 days.</value>
     public TimeSpan? Delay { get; init; }
 
@@ -26,10 +27,11 @@ public sealed record ScheduleOptions
     public TimeSpan RunTimeout { get; init; } = TimeSpan.FromMinutes(1);
 
     /// <summary>Gets a key that identifies the <see href="../docs/services.md#schedules">schedule</see> in its group.
-    /// With a key, every instance can create the schedule at startup without causing duplicates. If an identical
-    /// schedule with this key exists, that schedule keeps its timing. If the method, topic, value, interval or timeout
-    /// differs, the new schedule replaces the existing schedule.</summary>
-    /// <value>Null by default: each call adds a schedule. For valid keys, see <see cref="NameRules"/>.</value>
+    /// With a key, a later version of your program can change or cancel the schedule. If an identical schedule with
+    /// this key exists, that schedule keeps its timing. If the method, topic, value, interval or timeout differs, the
+    /// new schedule replaces the existing schedule.</summary>
+    /// <value>Null by default: equal schedules of different nodes share their runs, and any other call adds a schedule.
+    /// For valid keys, see <see cref="NameRules"/>.</value>
     public string? Key { get; init; }
 
     /// <summary>Returns whether the times pass <see cref="Validate"/>.</summary>

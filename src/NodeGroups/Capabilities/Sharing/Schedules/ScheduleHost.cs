@@ -5,10 +5,12 @@ using NodeGroups.Runtime;
 namespace NodeGroups;
 
 /// <summary>Starts and stops the schedules of one group on this node. Thread-safe.</summary>
+/// <remarks>Equal schedules share one <see cref="RunningSchedule"/> and one slot.</remarks>
 internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSlots slots, ILogger logger)
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ScheduleId, RunningSchedule> _running = [];
+    private readonly List<RunningSchedule> _distinct = [];
     private bool _closed;
 
     public IEnumerable<ScheduleStatus> Statuses
@@ -17,8 +19,41 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
         {
             lock (_lock)
             {
-                return [.. _running.Values.Select(schedule => schedule.Status)];
+                return [.. _running.Select(static one => one.Value.GetStatus(one.Key))];
             }
+        }
+    }
+
+    /// <summary>Gets the running schedules, with one item for all that are equal.</summary>
+    public IReadOnlyList<RunningSchedule> Distinct
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _distinct];
+            }
+        }
+    }
+
+    /// <summary>Gets whether no further run starts, because the node is shutting down or has left the group.</summary>
+    public bool IsClosed
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _closed;
+            }
+        }
+    }
+
+    /// <summary>Finds the runs that a schedule shares, or would share, with equal schedules.</summary>
+    public RunningSchedule? FindEqual(ScheduleData data)
+    {
+        lock (_lock)
+        {
+            return data.Id.Variant == 0 ? null : _distinct.Find(schedule => schedule.SharesRunsWith(data));
         }
     }
 
@@ -29,14 +64,22 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
     {
         lock (_lock)
         {
-            if (_closed)
-            {
-                return false;
-            }
-
             if (_running.TryGetValue(data.Id, out RunningSchedule? running))
             {
                 running.Update(data);
+                return false;
+            }
+
+            if (FindEqual(data) is { } equal)
+            {
+                _running.Add(data.Id, equal);
+                equal.Add(data.Id);
+                equal.Update(data);
+                return true;
+            }
+
+            if (_closed)
+            {
                 return false;
             }
 
@@ -50,7 +93,9 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
 
             try
             {
-                _running.Add(data.Id, new RunningSchedule(context, group, data, logger));
+                RunningSchedule started = new(context, group, data, logger);
+                _running.Add(data.Id, started);
+                _distinct.Add(started);
                 return true;
             }
             catch
@@ -61,7 +106,7 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
         }
     }
 
-    /// <summary>Stops a schedule.</summary>
+    /// <summary>Stops a schedule. Its runs continue if an equal schedule remains.</summary>
     /// <returns>Whether it was running.</returns>
     public bool Stop(ScheduleId id)
     {
@@ -72,8 +117,14 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
                 return false;
             }
 
+            if (schedule.TryRemove(id))
+            {
+                return true;
+            }
+
             schedule.Dispose();
             slots.Return();
+            _distinct.Remove(schedule);
             return true;
         }
     }
@@ -84,7 +135,7 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
         lock (_lock)
         {
             _closed = true;
-            foreach (RunningSchedule schedule in _running.Values)
+            foreach (RunningSchedule schedule in _distinct)
             {
                 schedule.Drain();
             }
@@ -97,13 +148,14 @@ internal sealed class ScheduleHost(NodeContext context, IGroup group, ScheduleSl
         lock (_lock)
         {
             _closed = true;
-            foreach (RunningSchedule schedule in _running.Values)
+            foreach (RunningSchedule schedule in _distinct)
             {
                 schedule.Dispose();
                 slots.Return();
             }
 
             _running.Clear();
+            _distinct.Clear();
         }
     }
 }
