@@ -15,12 +15,27 @@ internal sealed class RegularClientWorkload(IServiceProvider services) : Workloa
 
     private Client[] Clients => Shop.Share(static () => Enumerable.Range(0, ClientCount).Select(static i => new Client($"regular-{i}")).ToArray());
 
+    /// <summary>Gets the changes of the members, each of which can move a key once.</summary>
+    private Dictionary<(NodeId Member, bool HasJoined), Move> Moves =>
+        Shop.Share(static () => new Dictionary<(NodeId Member, bool HasJoined), Move>());
+
     public static void AddTo(IHostApplicationBuilder host, Shop _) => host.Services.AddNodeGroupsRateLimiting();
+
+    public override async Task RunAsync(CancellationToken stopping)
+    {
+        await foreach (GroupViewChange change in Node.All.WatchAsync(stopping))
+        {
+            foreach (Member member in change.Joined.Concat(change.Left).Concat(change.Failed))
+            {
+                Moves.TryAdd((member.Id, change.Current.Contains(member.Id)), new Move(Now, FindLatency()));
+            }
+        }
+    }
 
     public override Task ServeAsync()
     {
         Client client = Clients[Referee.Random.Next(ClientCount)];
-        client.Requests.RemoveAll(request => Now - request.End > s_window);
+        client.Requests.RemoveAll(request => request.End is { } end && Now - end > s_window + FindLateness(end));
         int burst = Math.Min(Referee.Random.Next(1, Limit / 2), Limit - 1 - client.Requests.Count);
         return Task.WhenAll(Enumerable.Range(0, burst).Select(_ => RequestAsync(client)));
     }
@@ -31,6 +46,18 @@ internal sealed class RegularClientWorkload(IServiceProvider services) : Workloa
         {
             request.End ??= Now;
         }
+    }
+
+    /// <summary>Returns how late the window of a request may end. See "Rate limits" in integrations.md.</summary>
+    private TimeSpan FindLateness(TimeSpan since) =>
+        new(Moves.Values.Where(move => move.Time + move.Latency >= since).Sum(static move => move.Latency.Ticks));
+
+    /// <summary>Returns the longest time that a frame takes. The test cluster's latency varies by a quarter.</summary>
+    private TimeSpan FindLatency()
+    {
+        TimeSpan route =
+            Shop.Settings.HasZones ? Referee.Cluster.LinkBetween(Fleet.NearZone, Fleet.FarZone).Delay : TimeSpan.Zero;
+        return (1.25 * Referee.Cluster.Latency) + route;
     }
 
     private async Task RequestAsync(Client client)
@@ -46,9 +73,11 @@ internal sealed class RegularClientWorkload(IServiceProvider services) : Workloa
         }
     }
 
+    private sealed record Move(TimeSpan Time, TimeSpan Latency);
+
     private sealed record Client(string Key)
     {
-        /// <summary>Gets the requests that are running, or have ended within the length of a window.</summary>
+        /// <summary>Gets the requests that are running, or have ended within the length of a late window.</summary>
         public List<Request> Requests { get; } = [];
     }
 
