@@ -15,6 +15,10 @@ internal sealed class OutgoingCalls(Peer target, ulong lastNumber)
     /// <summary>The number of the latest call to this peer.</summary>
     public ulong LastNumber { get; set; } = lastNumber;
 
+    /// <summary>The address of a connection to the peer that has opened or replied since a request was held back;
+    /// none if that connection has ended.</summary>
+    public NodeAddress ConnectedAt { get; set; }
+
     public int Count => _waiting.Count;
 
     /// <summary>This peer's node in the <see cref="OutgoingTable"/>'s list of idle peers.</summary>

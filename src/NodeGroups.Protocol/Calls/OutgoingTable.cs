@@ -10,6 +10,9 @@ internal sealed class OutgoingTable(MachineSettings settings)
 
     private readonly ValuesByKey<NodeAddress, OutgoingCalls> _byAddress = new();
 
+    /// <summary>The peers by their <see cref="OutgoingCalls.ConnectedAt"/>.</summary>
+    private readonly ValuesByKey<NodeAddress, OutgoingCalls> _byConnection = new();
+
     /// <summary>The calls to DNS names, whose peers reply from another address.</summary>
     private readonly Dictionary<ulong, PendingCall> _toNames = [];
 
@@ -129,11 +132,36 @@ internal sealed class OutgoingTable(MachineSettings settings)
         return found;
     }
 
+    /// <summary>Sets the address of a peer's open connection, or none.</summary>
+    public void SetConnection(OutgoingCalls peer, NodeAddress address)
+    {
+        if (!peer.ConnectedAt.IsNone)
+        {
+            _byConnection.Remove(peer.ConnectedAt, peer);
+        }
+
+        peer.ConnectedAt = address;
+        if (!address.IsNone)
+        {
+            _byConnection.Add(address, peer);
+        }
+    }
+
+    /// <summary>Forgets that a connection to an address was open.</summary>
+    public void ForgetConnection(NodeAddress address)
+    {
+        while (_byConnection[address] is [OutgoingCalls peer, ..])
+        {
+            SetConnection(peer, NodeAddress.None);
+        }
+    }
+
     /// <summary>Forgets a peer without pending calls. Its next call gets a higher number than those of all forgotten
     /// peers, so that it is not mistaken for a duplicate.</summary>
     public void Forget(OutgoingCalls peer)
     {
         _lastForgotten = Math.Max(_lastForgotten, peer.LastNumber);
+        SetConnection(peer, NodeAddress.None);
         _idle.Remove(peer.IdleNode);
         _byAddress.Remove(peer.Target.Address, peer);
         _byId.Remove(peer.Target.Id);

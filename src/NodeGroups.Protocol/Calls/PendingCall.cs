@@ -12,4 +12,11 @@ internal sealed class PendingCall : QueuedDeadline<PendingCall>
 
     /// <summary>The calls to the same peer, this one among them.</summary>
     public OutgoingCalls Owner { get; set; } = null!;
+
+    /// <summary>The request, while it is held back until a connection is open; otherwise null.</summary>
+    public RequestContent? Held { get; set; }
+
+    /// <summary>When the request was given to the transport; <see cref="MonotonicTime.Never"/> if the peer cannot
+    /// have run it.</summary>
+    public MonotonicTime SentAt { get; set; }
 }

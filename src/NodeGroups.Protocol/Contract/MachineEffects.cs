@@ -79,6 +79,10 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
     public void CallCompleted(long token, CallResult result, string errorText, ReadOnlyMemory<byte> payload) =>
         _shell!.CallCompleted(token, result, errorText, payload);
 
+    public void CallUndelivered(long token, string errorText) => _shell!.CallUndelivered(token, errorText);
+
+    void IEffects.CallUndelivered(long token, string errorText) => CallUndelivered(token, errorText);
+
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip) => _shell!.ProbeAnswered(member, roundTrip);
 
     public void Notify(ProtocolNotice notice) => _shell!.Notify(notice);

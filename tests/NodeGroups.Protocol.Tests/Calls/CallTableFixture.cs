@@ -58,7 +58,7 @@ internal sealed class CallTableFixture
     public void Cancel(long token) => Table.Cancel(new CancelCall(token));
 
     public void Reply(Peer from, ulong id, CallResult result = CallResult.Replied, string error = "") =>
-        Table.Receive(from, new CallReply(id, result, error, new byte[] { 9 }));
+        Table.Receive(from, new CallReply(id, result, error, new byte[] { 9 }), Now);
 
     public void Ask(Peer from, ulong id) => Table.Receive(from, Request(id), Now);
 

@@ -201,10 +201,10 @@ public sealed class OutgoingCallTests
         calls.Lose(Alpha);
         Assert.That(calls.SizeOf("peers called"), Is.EqualTo(1));
 
-        calls.Table.PeerLeft(Beta);
+        calls.Table.PeerLeft(Beta, MonotonicTime.Never);
         calls.Reply(Beta, calls.LastRequest.CallId);
         Assert.That(calls.Endings.Last(), Is.EqualTo((3L, CallResult.Replied)), "it finishes what it has begun");
-        calls.Table.PeerLeft(Beta);
+        calls.Table.PeerLeft(Beta, MonotonicTime.Never);
         Assert.That(calls.SizeOf("peers called"), Is.Zero);
     }
 

@@ -15,6 +15,9 @@ internal sealed class RecordingEffects : IEffects
 
     public List<CompletedCall> Completed { get; } = [];
 
+    /// <summary>Gets the tokens of the completed calls whose handler has certainly not run.</summary>
+    public List<long> Undelivered { get; } = [];
+
     public int JoinedCount { get; private set; }
 
     /// <summary>The latest reported view of all members when joining ended.</summary>
@@ -52,6 +55,12 @@ internal sealed class RecordingEffects : IEffects
 
     public void CallCompleted(long token, CallResult result, string errorText, ReadOnlyMemory<byte> payload) =>
         Completed.Add(new CompletedCall(token, result, errorText, payload));
+
+    void IEffects.CallUndelivered(long token, string errorText)
+    {
+        Undelivered.Add(token);
+        CallCompleted(token, CallResult.Unreachable, errorText, default);
+    }
 
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip)
     {

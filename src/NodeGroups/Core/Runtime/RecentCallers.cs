@@ -7,7 +7,7 @@ namespace NodeGroups.Runtime;
 internal sealed class RecentCallers(INodeLoop loop, NodeId self)
 {
     private const int CallerLimit = 4096;
-    private static readonly TimeSpan s_window = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_window = LostPeers.RecentCallerWindow;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<NodeId, (Peer Caller, MonotonicTime Last)> _callers = [];

@@ -178,6 +178,9 @@ internal sealed class RuntimeEffects(
     public void CallCompleted(long token, CallResult result, string errorText, ReadOnlyMemory<byte> payload) =>
         calls.EndLater(token, new RawReply(result, errorText, payload));
 
+    void IEffects.CallUndelivered(long token, string errorText) =>
+        calls.EndLater(token, new RawReply(CallResult.Unreachable, errorText, default) { IsUndelivered = true });
+
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip) =>
         RuntimeDiagnostics.ProbeAnswered(runtime.MetricTag, roundTrip);
 

@@ -21,18 +21,18 @@ internal sealed class CallAnyTests
             called.Add(call.Target.Id);
             group.Publish(new GroupView(s_group, 2, [young]), [], known: true);
             calls.End(call.Token, call.Target.Id == old.Id
-                ? new RawReply(CallResult.Unreachable, "It has left.", default)
+                ? new RawReply(CallResult.Unreachable, "It has left.", default) { IsUndelivered = true }
                 : new RawReply(CallResult.Replied, string.Empty, "7"u8.ToArray()));
         });
         GroupCall target = new(new Caller(loop, calls), group);
 
-        int value = await target.AnyAsync(Methods.Echo, 7, CallOptions.Default, CancellationToken.None);
+        int value = await target.AnyAsync(Methods.Echo, 7, CallOptions.Default, null, CancellationToken.None);
 
         Assert.That(value, Is.EqualTo(7));
         Assert.That(called, Is.EqualTo(new[] { old.Id, young.Id }));
     }
 
-    [TestCase(CallResult.Unreachable, 2)]
+    [TestCase(CallResult.Unreachable, 1)]
     [TestCase(CallResult.UnknownMethod, 2)]
     [TestCase(CallResult.UnknownService, 2)]
     [TestCase(CallResult.UnknownGroup, 2)]
@@ -56,6 +56,24 @@ internal sealed class CallAnyTests
         CallError error = FailureOf(new GroupCall(new Caller(loop, calls), CreateGroup(2)));
 
         Assert.That((error.Reason, attempts), Is.EqualTo((result, expected)));
+    }
+
+    [TestCase(CallResult.Unreachable, 2)]
+    [TestCase(CallResult.TimedOut, 1)]
+    [TestCase(CallResult.HandlerFailed, 1)]
+    public void Idempotent_call_should_be_repeated_only_if_its_member_is_lost(CallResult result, int expected)
+    {
+        PendingCalls calls = new(ProcessPlatform.Instance, StrictGuard.Create(), static () => { });
+        int attempts = 0;
+        AnsweringLoop loop = new(call =>
+        {
+            attempts++;
+            calls.End(call.Token, new RawReply(result, string.Empty, default));
+        });
+
+        FailureOf(new GroupCall(new Caller(loop, calls), CreateGroup(2)), new CallOptions { IsIdempotent = true });
+
+        Assert.That(attempts, Is.EqualTo(expected));
     }
 
     [Test]
@@ -89,8 +107,9 @@ internal sealed class CallAnyTests
         Assert.That(seconds, Is.EqualTo(new[] { 5, 3, 1 }));
     }
 
-    private static CallError FailureOf(GroupCall target) => Assert.ThrowsAsync<CallFailedException>(async () =>
-        await target.AnyAsync(Methods.Echo, 7, CallOptions.Default, CancellationToken.None))!.Error;
+    private static CallError FailureOf(GroupCall target, CallOptions? options = null) =>
+        Assert.ThrowsAsync<CallFailedException>(async () =>
+            await target.AnyAsync(Methods.Echo, 7, options ?? CallOptions.Default, null, default))!.Error;
 
     private static GroupState CreateGroup(int count)
     {
