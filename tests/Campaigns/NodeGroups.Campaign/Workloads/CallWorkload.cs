@@ -5,7 +5,8 @@ using NodeGroups.Protocol;
 namespace NodeGroups.Campaign;
 
 /// <summary>Calls members in each way. A call ends by its deadline with the right answer, runs at most once on a node,
-/// and its outcome tells the truth about the handler.</summary>
+/// and its outcome tells the truth about the handler. A call of any member runs on at most one node, unless it is
+/// idempotent.</summary>
 internal sealed class CallWorkload(IServiceProvider services) : Workload(services)
 {
     private static readonly TimeSpan s_timeout = TimeSpan.FromSeconds(2);
@@ -37,7 +38,7 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
 
     public override Task RunAsync(CancellationToken stopping) => RepeatAsync(ActAsync, stopping);
 
-    private async Task ActAsync(CancellationToken stopping)
+    private Request CreateRequest()
     {
         Behaviour behaviour = Referee.Random.Next(20) switch
         {
@@ -48,12 +49,18 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
         Request request = new(Referee.NextNumber(), behaviour, Referee.Random.Next(3) * Referee.Random.Next(300));
         Calls.Add(request.Number, new CallRecord());
         _ = ForgetAsync(request.Number);
+        return request;
+    }
+
+    private async Task ActAsync(CancellationToken stopping)
+    {
+        Request request = CreateRequest();
         TimeSpan started = Now;
         await (Referee.Random.Next(8) switch
         {
             0 => CallAllAsync(request, started, stopping),
             1 => CallQuorumAsync(request, started, stopping),
-            2 => CallAnyAsync(request, started, stopping),
+            2 => CallAnyInBurstAsync(request, started, stopping),
             3 => GossipCallAsync(request with { Behaviour = Behaviour.Answer }, started, stopping),
             _ => CallOneAsync(request, started, stopping),
         });
@@ -80,11 +87,20 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
         CheckDeadline(started);
     }
 
+    /// <summary>Makes enough calls that a fault probably hits a member while it runs one.</summary>
+    private Task CallAnyInBurstAsync(Request first, TimeSpan started, CancellationToken stopping)
+    {
+        Request[] requests = [first, .. Enumerable.Range(0, 7).Select(_ => CreateRequest())];
+        return Task.WhenAll(requests.Select(request => CallAnyAsync(request, started, stopping)));
+    }
+
     private async Task CallAnyAsync(Request request, TimeSpan started, CancellationToken stopping)
     {
+        CallOptions options = s_options with { IsIdempotent = request.Number % 4 == 0 };
+        Calls[request.Number].IsForOneNode = !options.IsIdempotent;
         try
         {
-            Answer answer = await Instance.Instances.CallAnyAsync(s_echo, request, s_options, stopping);
+            Answer answer = await Instance.Instances.CallAnyAsync(s_echo, request, options, stopping);
             CheckAnswer(request, answer.Node, answer);
         }
         catch (CallFailedException failure)
@@ -210,6 +226,11 @@ internal sealed class CallWorkload(IServiceProvider services) : Workload(service
             if (!call.Handled.Add(Node.Id))
             {
                 Report($"{request} ran twice.");
+            }
+
+            if (call is { IsForOneNode: true, Handled.Count: > 1 })
+            {
+                Report($"{request} to any member ran on {call.Handled.Count} members.");
             }
 
             CheckRefusal(request, call, Node.Id);
