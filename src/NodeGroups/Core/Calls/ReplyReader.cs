@@ -18,7 +18,8 @@ internal readonly struct ReplyReader<TReply>(ValueFormat<TReply> format, string 
         return new MemberReply<TReply>(member, value, failure, latency);
     }
 
-    private CallFailure? Read(in RawReply raw, out TReply? value)
+    /// <returns>The failure; null if there is a value.</returns>
+    public CallFailure? Read(in RawReply raw, out TReply? value)
     {
         if (raw.Result != CallResult.Replied)
         {

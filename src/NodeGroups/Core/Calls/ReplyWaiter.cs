@@ -6,7 +6,19 @@ namespace NodeGroups.Runtime;
 /// allocation.</summary>
 internal sealed class ReplyWaiter : CallWaiter, IValueTaskSource<RawReply>
 {
+    [ThreadStatic]
+    private static ReplyWaiter? t_free;
+
     private ManualResetValueTaskSourceCore<Nothing> _outcome;
+
+    /// <summary>Returns the free object of this thread, or a new one, for a call with failover. Do not use it after
+    /// the await, because another call may then have taken it.</summary>
+    public static ReplyWaiter TakeForFailover()
+    {
+        ReplyWaiter waiter = t_free ?? new ReplyWaiter { HasFailover = true };
+        t_free = null;
+        return waiter;
+    }
 
     /// <summary>Registers the cancellation token, and waits for the call to end.</summary>
     public ValueTask<RawReply> WaitAsync()
@@ -25,7 +37,14 @@ internal sealed class ReplyWaiter : CallWaiter, IValueTaskSource<RawReply>
     public RawReply GetResult(short token)
     {
         _outcome.GetResult(token);
-        return ReadReply();
+        RawReply reply = ReadReply();
+        if (HasFailover && TryReset())
+        {
+            _outcome.Reset();
+            t_free = this;
+        }
+
+        return reply;
     }
 
     public ValueTaskSourceStatus GetStatus(short token) => _outcome.GetStatus(token);

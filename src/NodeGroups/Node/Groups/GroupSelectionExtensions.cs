@@ -14,6 +14,6 @@ public static class GroupSelectionExtensions
     public static GroupSelection Where(this IGroup group, string tag, string value)
     {
         ArgumentNullException.ThrowIfNull(group);
-        return new GroupSelection(group, []).Where(tag, value);
+        return new GroupSelection(group, default).Where(tag, value);
     }
 }

@@ -26,7 +26,7 @@ internal sealed class CallAnyTests
         });
         GroupCall target = new(new Caller(loop, calls), group);
 
-        int value = await target.AnyAsync(Methods.Echo, 7, CallOptions.Default, null, CancellationToken.None);
+        int value = await target.AnyAsync(Methods.Echo, 7, CallOptions.Default, default, CancellationToken.None);
 
         Assert.That(value, Is.EqualTo(7));
         Assert.That(called, Is.EqualTo(new[] { old.Id, young.Id }));
@@ -109,7 +109,7 @@ internal sealed class CallAnyTests
 
     private static CallError FailureOf(GroupCall target, CallOptions? options = null) =>
         Assert.ThrowsAsync<CallFailedException>(async () =>
-            await target.AnyAsync(Methods.Echo, 7, options ?? CallOptions.Default, null, default))!.Error;
+            await target.AnyAsync(Methods.Echo, 7, options ?? CallOptions.Default, default, default))!.Error;
 
     private static GroupState CreateGroup(int count)
     {

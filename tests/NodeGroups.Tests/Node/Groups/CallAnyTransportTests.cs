@@ -41,7 +41,7 @@ internal sealed class CallAnyTransportTests(CallAnyTransportTests.Medium medium)
 
         IGroup workers = caller.Groups.Put("workers", [one.Address, other.Address]);
         Task<int> first = workers.CallAnyAsync(Methods.Echo, 0, s_patient).AsTask();
-        (await running.Task).Abort();
+        Kill(await running.Task);
 
         CallFailedException failure = Assert.ThrowsAsync<CallFailedException>(() => first)!;
         Assert.That(failure.Status, Is.EqualTo(ReplyStatus.Unreachable));
@@ -72,6 +72,17 @@ internal sealed class CallAnyTransportTests(CallAnyTransportTests.Medium medium)
             Enumerable.Range(0, Calls).Select(_ => workers.CallAnyAsync(store, argument, s_patient).AsTask()));
 
         Assert.That(runs, Is.EqualTo(Calls));
+    }
+
+    /// <summary>An abort alone disposes a custom transport, which closes its connections gracefully.</summary>
+    private static void Kill(Node node)
+    {
+        if (node.Context.Transport is WrappingTransport { Inner: IInspectableTransport inner })
+        {
+            inner.Abort();
+        }
+
+        node.Abort();
     }
 
     private async Task<Node> StartAsync(InMemoryNetwork network, string name)
