@@ -18,8 +18,13 @@ internal sealed class MembershipState(MachineSettings settings, NodeCounters cou
     public ConnectedPeers Connected { get; } = new();
 
     /// <summary>This node's own record.</summary>
-    public Member Self { get; private set; } =
-        new(settings.Id, settings.Name, settings.Address, MemberStatus.Alive, 0, []);
+    public Member Self { get; private set; } = new(
+        settings.Id,
+        settings.Name,
+        settings.Address,
+        MemberStatus.Alive,
+        0,
+        settings.IsStarting ? new[] { MemberFlags.Starting } : []);
 
     public bool HasLeft => Self.Status == MemberStatus.Left;
 

@@ -59,7 +59,8 @@ internal static class RecordMerge
     }
 
     private static bool IsPossible(Member received) =>
-        !received.Id.IsNone && !received.Address.IsNone && received.Groups.Count <= ProtocolLimits.GroupsPerMember
+        !received.Id.IsNone && !received.Address.IsNone
+        && received.GroupsAndFlags.Count <= ProtocolLimits.GroupsPerMember
         && received.Status is >= MemberStatus.Alive and <= MemberStatus.Left;
 
     /// <summary>Returns whether the sender lists a member that is gone, suspects a member that has left, or missed a

@@ -7,7 +7,8 @@ namespace NodeGroups;
 /// <summary>The name of a group. Two names are reserved: <c>all</c> for all nodes, and <c>local</c> for this node
 /// alone.</summary>
 /// <remarks>Names follow <see cref="NameRules"/>. The default value is not a name, and methods do not accept it. The
-/// name <c>nodegroups.draining</c> is reserved for internal use.</remarks>
+/// name <c>nodegroups.draining</c>, and names that start with <c>nodegroups.flag.</c>, are reserved for internal
+/// use.</remarks>
 [JsonConverter(typeof(GroupNameJsonConverter))]
 [TypeConverter(typeof(GroupNameConverter))]
 public readonly record struct GroupName : IComparable<GroupName>

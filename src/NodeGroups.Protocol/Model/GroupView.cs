@@ -22,6 +22,15 @@ public sealed class GroupView(GroupName group, ulong version, Member[] members)
     /// <summary>Gets the members, ordered by ID.</summary>
     public IReadOnlyList<Member> Members => _members;
 
+    /// <summary>Gets a value indicating whether the group is a list of addresses, and not a live group.</summary>
+    internal bool IsDefined { get; init; }
+
+    /// <summary>Gets the members that run the group's jobs.</summary>
+    internal GroupView Workers => field ??= OwnerRule.FindWorkers(this);
+
+    /// <summary>Gets the members among which keys are divided.</summary>
+    internal GroupView Owners => field ??= OwnerRule.FindOwners(this);
+
     /// <summary>Gets the members as a span, ordered by ID. A span is faster to iterate over than
     /// <see cref="Members"/>.</summary>
     /// <returns>The members.</returns>

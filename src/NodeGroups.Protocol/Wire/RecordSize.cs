@@ -15,9 +15,9 @@ internal static class RecordSize
     public static int Of(Member member)
     {
         int size = FixedBytes + member.Name.Length + member.Address.Host.Length;
-        for (int i = 0; i < member.Groups.Count; i++)
+        for (int i = 0; i < member.GroupsAndFlags.Count; i++)
         {
-            size += LengthBytes + member.Groups[i].Value.Length;
+            size += LengthBytes + member.GroupsAndFlags[i].Value.Length;
         }
 
         return size;

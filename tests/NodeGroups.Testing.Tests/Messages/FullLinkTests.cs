@@ -225,8 +225,9 @@ internal sealed class FullLinkTests
 
             await cluster.DelayAsync(Seconds(12));
 
-            // Each group and each objection raises a node's incarnation by one.
-            long objections = cluster.Hosts.Sum(static host => host.Node.All.View.Find(host.Node.Id)!.Incarnation - Groups);
+            // The end of the startup, each group and each objection raise a node's incarnation by one.
+            long objections =
+                cluster.Hosts.Sum(static host => host.Node.All.View.Find(host.Node.Id)!.Incarnation - 1 - Groups);
             Assert.That(objections, Is.LessThan(Hosts));
         });
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
@@ -16,7 +17,7 @@ internal static class GroupArguments
     public static void ThrowIfNotDefinable(GroupName group)
     {
         ThrowIfNone(group);
-        if (group.IsReserved || group == GroupName.Draining)
+        if (group.IsReserved || group == GroupName.Draining || MemberFlags.IsFlag(group))
         {
             throw new ArgumentException($"The group '{group}' is built in and cannot be changed.", nameof(group));
         }

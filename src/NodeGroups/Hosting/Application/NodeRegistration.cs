@@ -66,7 +66,12 @@ internal sealed class NodeRegistration
         }
 
         // Do not use a hosted service, because tests remove those. Only the host's provider raises this event.
-        lifetime.ApplicationStarted.Register(() => shared.OnApplicationStarted(setup));
+        lifetime.ApplicationStarted.Register(() =>
+        {
+            // The last callback runs first, and those of the application may block.
+            lifetime.ApplicationStopping.Register(shared.OnApplicationStopping);
+            shared.OnApplicationStarted(setup);
+        });
         return new NodeStarter(shared, setup);
     }
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using NodeGroups.Protocol;
 using NodeGroups.Runtime;
 using NodeGroups.Transport;
 using NodeGroups.Values;
@@ -37,11 +38,17 @@ internal static class HostStart
 
         GroupOptions[] options = [.. plan.Groups.Select(group => plan.Read(group))];
         StartPlan start = host.ChangeStart?.Invoke(plan.Start) ?? plan.Start;
+        start = start with { IsStarting = host.OnStart is not null || action is not null };
         Node node = await ListenAsync(plan.Options, start, cancellationToken).ConfigureAwait(false);
         try
         {
             prepare?.Invoke(node);
             await RunActionsAsync(node, plan, host, action, cancellationToken).ConfigureAwait(false);
+            if (start.IsStarting)
+            {
+                node.Runtime.Execute(new AnnounceStarted());
+            }
+
             for (int i = 0; i < options.Length; i++)
             {
                 await JoinAsync(node, plan.Groups[i], options[i], cancellationToken).ConfigureAwait(false);
