@@ -32,8 +32,10 @@ internal sealed class Crew(TestCluster cluster)
     public string[] KeysOf(TestHost host) =>
         [.. Working.Where(work => work.Node == host.Node).Select(work => work.Key).Order(StringComparer.Ordinal)];
 
-    public Task<TestHost> StartAsync(string name) => cluster.StartAsync(
-        name, host => host.Services.AddHostedService(services => new Worker(this, services)));
+    public Task<TestHost> StartAsync(string name) => cluster.StartAsync(name, Add);
+
+    public void Add(IHostApplicationBuilder host) =>
+        host.Services.AddHostedService(services => new Worker(this, services));
 
     public async Task<TestHost[]> StartManyAsync(int count)
     {

@@ -94,7 +94,7 @@ public sealed class HandOverTests
     {
         Crew crew = new(cluster) { StopTime = Seconds(45) };
         TestHost[] hosts = await crew.StartManyAsync(2);
-        TestHost third = await crew.StartAsync("w3");
+        await crew.StartAsync("w3");
         TimeSpan waited = await cluster.MeasureAsync(() => cluster.UntilAsync(() => crew.HasOverlap));
         Assert.That(waited, Is.InRange(Seconds(30), Seconds(31)));
         await cluster.UntilAsync(() => crew.IsSettled);
@@ -109,19 +109,6 @@ public sealed class HandOverTests
         cluster.Cut(hosts[0], hosts[1]);
         await cluster.StopAsync(fourth);
         await cluster.UntilAsync(() => crew.IsSettled, within: Seconds(6));
-        cluster.Heal();
-
-        // It answers as a node of an earlier version does.
-        TestHost idle = await cluster.StartAsync("idle");
-        await using IGroup group = await idle.Node.JoinAsync(Crew.Group);
-        await cluster.DelayAsync(Seconds(15));
-        Assert.That(cluster.Transcript, Has.Some.Match(@"idle\(.* does not run the group's jobs"));
-
-        await cluster.StopAsync(third);
-        await cluster.DelayAsync(Seconds(3));
-        Assert.That(
-            crew.Working.Select(work => work.Key),
-            Is.EquivalentTo(Crew.Keys.Where(key => group.View.FindOwner(key)!.Id != idle.Node.Id)));
     });
 
     [Test]

@@ -5,8 +5,8 @@ namespace NodeGroups.Owners;
 /// <summary>Makes this node, as the new owner of a key, wait until no other member runs the key's job, or until a
 /// timeout. Thread-safe.</summary>
 /// <remarks>The previous owner is not always known: a joining node has not seen the earlier views, and after several
-/// quick changes, an even earlier owner may still be stopping. So every member in view is polled, with one call for all
-/// waiting keys. Nothing is sent while no key waits.</remarks>
+/// quick changes, an even earlier owner may still be stopping. So every member that runs the jobs is polled, with one
+/// call for all waiting keys. Nothing is sent while no key waits.</remarks>
 /// <param name="self">This node.</param>
 /// <param name="group">The group.</param>
 /// <param name="peers">Queries the other members; null if the node is a test's fake.</param>
@@ -57,7 +57,7 @@ internal sealed class KeyTakeover(
     /// <returns>Whether keys still wait.</returns>
     private bool Poll()
     {
-        GroupView view = group.View;
+        GroupView view = group.View.Workers;
         Member[] others = peers is null ? [] : [.. view.Members.Where(member => member.Id != self)];
         lock (_lock)
         {

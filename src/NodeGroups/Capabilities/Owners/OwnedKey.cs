@@ -61,17 +61,15 @@ internal sealed class OwnedKey(
     }
 
     /// <summary>Cancels the job, because this node has lost the key.</summary>
-    /// <returns>Whether the key was claimed.</returns>
-    public bool Release()
+    public void Release()
     {
         if (_claim is null)
         {
-            return false;
+            return;
         }
 
         _ = Background.CancelAsync(_claim.Stop, exception => diagnostics.OnStopped(key, exception));
         _claim = null;
-        return true;
     }
 
     /// <summary>Cancels the job although this node owns the key. A job that has returned will not run again.</summary>

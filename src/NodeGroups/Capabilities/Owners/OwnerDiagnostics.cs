@@ -84,6 +84,4 @@ internal sealed class OwnerDiagnostics
         _last = null;
         OwnerLog.Resigned(_logger, _group);
     }
-
-    public void OnIdleMember(Member member) => OwnerLog.IdleMember(_logger, member, _group);
 }

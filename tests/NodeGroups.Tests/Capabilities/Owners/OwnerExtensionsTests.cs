@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NodeGroups.Owners;
+using NodeGroups.Processes;
 
 namespace NodeGroups.Tests.Owners;
 
@@ -48,6 +49,7 @@ internal sealed class OwnerExtensionsTests
             Assert.That(
                 () => node.RunOnOneAsync("one", WaitAsync, new OwnerOptions { HandOverTimeout = TimeSpan.Zero }),
                 Throws.TypeOf<ArgumentOutOfRangeException>());
+            Assert.That(() => node.RunOnOneAsync("nodegroups.flag.starting", WaitAsync), Throws.ArgumentException);
             Assert.That(node.Groups.Find("one"), Is.Null);
         }
     }
@@ -60,7 +62,7 @@ internal sealed class OwnerExtensionsTests
 
         Task refused = await Task.WhenAny(both);
         await Assert.ThatAsync(() => refused, Throws.InvalidOperationException.With.Message.Contains("already runs"));
-        Assert.That(node.Groups.Get("report").Contains(node.Id));
+        Assert.That(node.Groups.Get("report").Workers.Contains(node.Id));
 
         node.Abort();
         await both.Single(task => task != refused);
@@ -115,6 +117,53 @@ internal sealed class OwnerExtensionsTests
             steps.Add("left");
             return default(ValueTask);
         }
+    }
+
+    [Test]
+    public async Task Wrapper_of_a_node_should_become_a_worker()
+    {
+        await using Node node = await StartAsync(new InMemoryNetwork(), "one");
+        IGroup group = await node.JoinAsync("report");
+        INode wrapper = Fake.Create<INode>(
+            member => member == "get_Id" ? node.Id : node.JoinAsync("report").Preserve());
+        using CancellationTokenSource end = new();
+
+        Task running = wrapper.RunOnOneAsync("report", WaitAsync, cancellationToken: end.Token);
+        await group.WaitForViewAsync(view => view.Workers.Contains(node.Id));
+        await end.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        Assert.That(group.View.Workers.Members, Is.Empty);
+    }
+
+    [Test]
+    public async Task Stand_alone_host_should_own_no_keys_during_its_start_action()
+    {
+        InMemoryNetwork network = new();
+        await using Node first = await StartAsync(network, "first");
+        string[] keys = [.. Enumerable.Range(0, 100).Select(i => $"key-{i}")];
+        TaskCompletionSource mayStart = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        NodeHostOptions host = new()
+        {
+            Configure = options =>
+            {
+                options.TransportFactory = network;
+                options.Seeds.Add(first.Address);
+            },
+            OnStart = async (_, token) => await mayStart.Task.WaitAsync(token),
+            Output = TextWriter.Null,
+            Error = TextWriter.Null,
+        };
+        using CancellationTokenSource end = new();
+
+        Task<int> running = NodeHost.RunAsync([], host, end.Token);
+        GroupView starting = await first.All.WaitForMembersAsync(2);
+        mayStart.SetResult();
+        await first.All.WaitForViewAsync(view => keys.Any(key => view.FindOwner(key)!.Id != first.Id));
+        await end.CancelAsync();
+        await running;
+
+        Assert.That(keys.Select(key => starting.FindOwner(key)!.Id), Is.All.EqualTo(first.Id));
     }
 
     private static Task WaitAsync(CancellationToken stop) => Task.Delay(Timeout.Infinite, stop);
