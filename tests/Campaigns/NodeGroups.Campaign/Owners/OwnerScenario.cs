@@ -4,12 +4,17 @@ using NodeGroups.Testing;
 
 namespace NodeGroups.Campaign;
 
-/// <summary>Five hosts share the work on some keys, and need three to work. Without faults, no key ever has two
-/// workers. Under cuts, pauses, crashes and restarts, <see cref="WorkerWatch"/> has the rule.</summary>
+/// <summary>Five hosts share the work on some keys, and need three to work. A sixth is in their group, but runs no
+/// jobs. Hosts may start slowly. Without faults, no key ever has two workers, and no call of an owner fails while hosts
+/// start. Under cuts, pauses, crashes and restarts, <see cref="WorkerWatch"/> has the rule.</summary>
 internal sealed class OwnerScenario(TestCluster cluster)
 {
     public const int Majority = 3;
-    private const int Hosts = 5;
+    public const string Group = "workers";
+    private const int Workers = 5;
+    private const string Idle = "idle";
+
+    private static readonly RpcMethod<string, string> s_name = RpcMethod.Create<string, string>("name");
 
     private readonly Referee _referee = new(cluster, pace: default);
 
@@ -25,12 +30,13 @@ internal sealed class OwnerScenario(TestCluster cluster)
 
     public static IReadOnlyList<string> Keys { get; } = [.. Enumerable.Range(0, 20).Select(static i => $"key-{i}")];
 
-    /// <summary>Gets whether enough hosts run that all reach each other.</summary>
+    /// <summary>Gets whether enough workers run that all reach each other.</summary>
     private bool HasMajority
     {
         get
         {
-            TestHost[] awake = [.. cluster.Hosts.Where(host => host.IsRunning && !IsPaused(host.Name))];
+            TestHost[] awake =
+                [.. cluster.Hosts.Where(host => host.Name != Idle && host.IsRunning && !IsPaused(host.Name))];
             int needed = _pair.Length > 0 && _pair.All(awake.Contains) ? Majority + 1 : Majority;
             return awake.CountBy(_side.Contains).Any(side => side.Value >= needed);
         }
@@ -39,6 +45,11 @@ internal sealed class OwnerScenario(TestCluster cluster)
     public static Task RunAsync(TestCluster cluster, FaultPlan plan) => new OwnerScenario(cluster).RunAsync(plan);
 
     public void OnStarted(string host, OwnerWorkload process) => _processes[host] = process;
+
+    public TimeSpan DrawStartTime() => _referee.Choose([TimeSpan.Zero, _referee.Draw(0, 4)]);
+
+    /// <summary>Draws whether a process also joins the group for another purpose, before it runs the jobs.</summary>
+    public bool DrawJoinsEarly(string host) => host == Idle || _referee.Random.Next(2) == 0;
 
     public TimeSpan DrawStopTime() => _referee.Draw(0, _longestStop);
 
@@ -49,12 +60,19 @@ internal sealed class OwnerScenario(TestCluster cluster)
         cluster.Always(_referee.AllRulesHold);
         WorkerWatch watch = new(_referee, CountWorkers, () => HasMajority);
         _ = watch.RunAsync();
-        for (int i = 1; i <= Hosts; i++)
+        string[] names = [Idle, .. Enumerable.Range(1, Workers).Select(static i => $"h{i}")];
+        _referee.Random.Shuffle(names);
+        foreach (string name in names)
         {
-            await cluster.StartAsync($"h{i}", host =>
+            await cluster.StartAsync(name, host =>
             {
                 host.Logging.AddProvider(new WarningLog(_referee));
-                host.Services.AddSingleton(this).AddHostedService<OwnerWorkload>();
+                host.Services.AddSingleton(this).AddHostedService<SlowStart>()
+                    .AddNodeGroupsHandler(s_name, static (INode node, string _) => node.Name);
+                if (name != Idle)
+                {
+                    host.Services.AddHostedService<OwnerWorkload>();
+                }
             });
         }
 
@@ -78,7 +96,7 @@ internal sealed class OwnerScenario(TestCluster cluster)
         cluster.Loss = 0;
         await cluster.UntilAsync(() => !cluster.Hosts.Any(host => IsPaused(host.Name)));
         await Task.WhenAll(cluster.Hosts.Where(static host => !host.IsRunning).Select(cluster.RestartAsync));
-        await cluster.UntilAsync(() => cluster.Hosts.All(static host => host.Node.All.View.Members.Count == Hosts));
+        await cluster.UntilAsync(() => cluster.Hosts.All(static host => host.Node.All.View.Members.Count > Workers));
         await cluster.DelayAsync(2 * WorkerWatch.Limit);
     }
 
@@ -94,7 +112,8 @@ internal sealed class OwnerScenario(TestCluster cluster)
             await Task.WhenAll(replaced.Select(host => AfterPauseAsync(() => cluster.StopAsync(host))));
             await cluster.UntilAsync(() => Keys.All(key => CountWorkers(key) == 1), WorkerWatch.Limit);
             Dictionary<string, string> before = ReadOwners();
-            await Task.WhenAll(replaced.Select(host => AfterPauseAsync(() => cluster.RestartAsync(host))));
+            Task restarts = Task.WhenAll(replaced.Select(host => AfterPauseAsync(() => cluster.RestartAsync(host))));
+            await CallOwnersAsync(hosts[^1], restarts);
             await cluster.DelayAsync(WorkerWatch.Limit);
             await cluster.UntilAsync(() => Keys.All(key => CountWorkers(key) == 1), TimeSpan.FromSeconds(1));
             if (ReadOwners().Any(now => now.Value != before[now.Key] && !replaced.Any(host => host.Name == now.Value)))
@@ -110,6 +129,24 @@ internal sealed class OwnerScenario(TestCluster cluster)
             await cluster.DelayAsync(_referee.Draw(0, 3));
             await step();
         }
+    }
+
+    /// <summary>Calls the owners of keys until hosts have started. A failed call ends the run.</summary>
+    private async Task CallOwnersAsync(TestHost caller, Task starts)
+    {
+        while (!starts.IsCompleted)
+        {
+            string key = Keys[_referee.Random.Next(Keys.Count)];
+            await caller.Node.CallOwnerAsync(GroupName.All, key, s_name, key);
+            if (await caller.Node.CallOwnerAsync(Group, key, s_name, key) == Idle)
+            {
+                _referee.Report($"The idle member owns {key}.");
+            }
+
+            await cluster.DelayAsync(TimeSpan.FromMilliseconds(100));
+        }
+
+        await starts;
     }
 
     private async Task CauseFaultAsync()

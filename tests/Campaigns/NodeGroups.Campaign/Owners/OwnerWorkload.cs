@@ -16,7 +16,7 @@ internal sealed class OwnerWorkload(INode node, TimeProvider clock, OwnerScenari
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => node.RunOwnedAsync(
-        "workers",
+        OwnerScenario.Group,
         OwnerScenario.Keys,
         WorkAsync,
         new OwnerOptions { MinimumMembers = OwnerScenario.Majority },
