@@ -127,8 +127,10 @@ public sealed class StartingMemberTests
     [Test]
     public Task Defined_group_should_keep_a_starting_owner() => TestCluster.RunAsync(seed: 4, static async cluster =>
     {
-        TestHost caller = await cluster.StartAsync("caller");
-        TestHost shard = await cluster.StartAsync("shard", static host => SlowService.Add(host, Seconds(3)));
+        Crew crew = new(cluster);
+        TestHost caller = await crew.StartAsync("caller");
+        TestHost shard = await cluster.StartAsync("shard", host => Add(host, crew, Seconds(3)));
+        await cluster.DelayAsync(Seconds(1));
         IGroup shards = caller.Node.Groups.Put("shards", [caller.Node.Address, shard.Node.Address]);
         NodeAddress address = shard.Node.Address;
         string key = Crew.Keys.First(key => shards.View.FindOwner(key)!.Address == address);
