@@ -1,5 +1,8 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Values;
 
 namespace NodeGroups.Tests;
 
@@ -76,6 +79,19 @@ internal sealed class CallAnyTests
         Assert.That(attempts, Is.EqualTo(expected));
     }
 
+    [TestCase(false, 1)]
+    [TestCase(true, 2)]
+    public void Selection_of_a_fake_group_should_repeat_only_an_idempotent_call(bool isIdempotent, int expected)
+    {
+        IGroup group = DispatchProxy.Create<IGroup, UnreachableGroup>();
+        CallOptions options = new() { IsIdempotent = isIdempotent };
+
+        Assert.ThrowsAsync<CallFailedException>(async () =>
+            await group.Where("role", "worker").CallAnyAsync(Methods.Echo, 7, options));
+
+        Assert.That(((UnreachableGroup)group).Calls, Is.EqualTo(expected));
+    }
+
     [Test]
     public void Failure_should_be_that_of_the_member_with_the_handler([Range(1, 3)] int place)
     {
@@ -121,6 +137,31 @@ internal sealed class CallAnyTests
 
     private static Member CreateMember(ulong id) => new(
         new NodeId(0, id), $"node{id}", new NodeAddress("10.0.0.1", (int)id), MemberStatus.Alive, 0, [s_group]);
+
+    /// <summary>An application's fake of a group with two workers, whose calls all fail.</summary>
+    [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it.")]
+    internal class UnreachableGroup : DispatchProxy
+    {
+        public int Calls { get; private set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            if (targetMethod!.ReturnType == typeof(GroupView))
+            {
+                Dictionary<string, string> tags = new() { ["role"] = "worker" };
+                return new GroupView(s_group, 1, [CreateMember(1).With(tags), CreateMember(2).With(tags)]);
+            }
+
+            if (targetMethod.ReturnType == typeof(GroupName))
+            {
+                return s_group;
+            }
+
+            Calls++;
+            CallError error = new(ReplyStatus.Unreachable, CallResult.Unreachable, "Lost.");
+            throw new CallFailedException(error, default, default);
+        }
+    }
 
     /// <summary>A loop that hands calls to a function instead of sending them.</summary>
     private sealed class AnsweringLoop(Action<CallWaiter> answer) : INodeLoop
