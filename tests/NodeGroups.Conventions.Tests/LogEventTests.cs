@@ -12,7 +12,7 @@ public sealed partial class LogEventTests
 
     /// <summary>The events that only earlier releases log. Alerts may still match them, so no new event gets their IDs.
     /// Only the upgrade steps may name them.</summary>
-    private static readonly int[] s_removed = [1034, 1061, 1420, 1429, 1601, 1602, 1757];
+    private static readonly int[] s_removed = [1034, 1061, 1420, 1429, 1601, 1602, 1712, 1757];
 
     private static readonly string[] s_upgradePages = ["docs/upgrading.md", "docs/reference/older-releases.md"];
 

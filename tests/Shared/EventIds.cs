@@ -23,7 +23,6 @@ internal static class EventIds
     public const int LastCopyDropped = 1709;
     public const int MissedRemovals = 1710;
     public const int ValueLacksParameters = 1711;
-    public const int ValueNotReadBack = 1712;
     public const int AlsoInContainer = 1760;
     public const int ChannelMemberLeftBehind = 1804;
     public const int RoleUnconfirmed = 1826;

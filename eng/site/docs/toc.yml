@@ -42,6 +42,7 @@
 - href: reference/settings.md
 - href: reference/limits.md
 - href: reference/delivery.md
+- href: reference/json.md
 - href: reference/membership.md
 - href: reference/lifecycle.md
 - href: reference/distributed-cache.md

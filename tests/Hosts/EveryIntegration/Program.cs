@@ -54,6 +54,8 @@ await node.All.WaitForMembersAsync(2 + args.Length, limit.Token);
 GroupReply<string> replies = await node.All.CallAllAsync(Instance.Greet, "Ada", limit.Token);
 await ExpectAsync("handler", () => replies.Count(static reply => reply is { HasValue: true, Value: "Hello Ada" }) == 2);
 
+await WholeValues.CheckAsync(node);
+
 await node.All.GossipAsync(Instance.News, "Lunch", limit.Token);
 await ExpectAsync("subscriber", () => Get<Inbox>(second).Texts.Contains("Lunch"));
 

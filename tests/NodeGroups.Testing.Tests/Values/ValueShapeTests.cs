@@ -49,27 +49,28 @@ internal sealed partial class ValueShapeTests
         });
 
     [Test]
-    public Task Write_should_warn_if_its_value_does_not_come_back() =>
+    public Task Write_should_throw_and_keep_the_old_value_if_readers_could_not_read_the_new_one() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
             IGroup all = (await cluster.StartAsync("a")).Node.All;
-            await WriteAsync<IOrderedEnumerable<int>>(Enumerable.Range(1, 2).Order(), "could not be read back");
-            await WriteAsync<Animal>(new Cat(), "could not be read back");
-            await WriteAsync(new Basket { Items = { "tea" } }, "'items' is different after deserialization");
-            await WriteAsync(new Basket().Close(), "'isClosed' is different after deserialization");
-            await WriteAsync<Animal>(new Cat(), "NotSupportedException");
-            await WriteAsync(new Stock().Refill(), "'count' is different after deserialization");
-            await WriteAsync(new SortedSet<int>([1, 2], Comparer<int>.Create(static (x, y) => y - x)), null);
-            await WriteAsync(new Basket(), null);
-            await WriteAsync<Figure>(new Circle(1), null);
-            await WriteAsync(new Counting(), null);
-            await WriteAsync((1, "ü"), null);
+            ISharedValues<JsonElement> raw = await all.GetValuesAsync(ValueMap.Create<JsonElement>("m"));
+            await WriteAsync<IOrderedEnumerable<int>>(Enumerable.Range(1, 2).Order(), isWritten: false);
+            await WriteAsync<Animal>(new Cat(), isWritten: false);
+            await WriteAsync(new Stock(1) with { Count = -1 }, isWritten: false);
+            await WriteAsync(new Basket { Items = { "tea" } }.Close(), isWritten: true);
+            await WriteAsync(new SortedSet<int>([1, 2], Comparer<int>.Create(static (x, y) => y - x)), isWritten: true);
+            await WriteAsync<Figure>(new Circle(1), isWritten: true);
+            await WriteAsync(new Counting(), isWritten: true);
+            await WriteAsync((1, "ü"), isWritten: true);
 
-            async Task WriteAsync<T>(T value, string? warning)
+            async Task WriteAsync<T>(T value, bool isWritten)
             {
-                string key = $"{cluster.Elapsed}";
-                await (await all.GetValuesAsync(ValueMap.Create<T>("m"))).SetAsync(key, value);
-                await ExpectAsync<T>(cluster, key, warning);
+                await raw.SetAsync("key", JsonElement.Parse("0"));
+                ISharedValues<T> values = await all.GetValuesAsync(ValueMap.Create<T>("m"));
+                await Assert.ThatAsync(
+                    async () => await values.SetAsync("key", value),
+                    isWritten ? Throws.Nothing : Throws.TypeOf<NotSupportedException>());
+                Assert.That(raw.Entries["key"].ValueKind != JsonValueKind.Number, Is.EqualTo(isWritten), $"{typeof(T)}");
             }
         });
 
@@ -77,7 +78,7 @@ internal sealed partial class ValueShapeTests
     {
         await cluster.DelayAsync(Seconds(1));
         string[] lines = Array.FindAll(
-            cluster.FindEvents(EventIds.ValueUnreadable, EventIds.ValueLacksParameters, EventIds.ValueNotReadBack),
+            cluster.FindEvents(EventIds.ValueUnreadable, EventIds.ValueLacksParameters),
             line => line.Contains($" {key} ", StringComparison.Ordinal));
         Assert.That(lines, Has.Length.EqualTo(warning is null ? 0 : 1).And.All.Contains(warning ?? ""), $"{typeof(T)}");
     }
@@ -119,11 +120,9 @@ internal sealed partial class ValueShapeTests
         public Basket Close() => this with { IsClosed = true };
     }
 
-    internal sealed record Stock
+    internal sealed record Stock(int Count)
     {
-        public int Count { get; private set; }
-
-        public Stock Refill() => this with { Count = 5 };
+        public int Count { get; init; } = Count >= 0 ? Count : throw new ArgumentOutOfRangeException(nameof(Count));
     }
 
     internal sealed class Counting

@@ -1,4 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -102,8 +104,19 @@ public sealed class ServiceContext
         _registrations.OnRemoved(action);
     }
 
-    private T? Read<T>(JsonTypeInfo<T> type, bool isFound) =>
-        Configuration.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null
-            ? default
-            : Configuration.Deserialize(AnyCaseJson.Find(type, isFound));
+    private T? Read<T>(JsonTypeInfo<T> type, bool isFound)
+    {
+        if (Configuration.ValueKind is JsonValueKind.Undefined or JsonValueKind.Null)
+        {
+            return default;
+        }
+
+        JsonFormat<T> format = new(type) { IsFromResolver = isFound };
+        if (format.Read(JsonMarshal.GetRawUtf8Value(Configuration).ToArray(), out T? value) is { } cause)
+        {
+            ExceptionDispatchInfo.Throw(cause);
+        }
+
+        return value;
+    }
 }

@@ -26,7 +26,7 @@ public static class ServiceExtensions
         CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(group);
-        JsonElement value = JsonSerializer.SerializeToElement(configuration, type);
+        JsonElement value = new JsonFormat<T>(type).WriteElement(configuration);
         return group.ActivateServiceAsync(service, value, cancellationToken);
     }
 }

@@ -41,6 +41,7 @@ public interface ISharedValues<T>
     /// <returns>Whether the value was copied to another member and stored on disk. The call waits at most 2 seconds for
     /// these acknowledgements, and does not wait for one that no member can provide.</returns>
     /// <exception cref="ArgumentException">The key or the value is missing or too large.</exception>
+    /// <exception cref="NotSupportedException">Readers would not get the whole value. It is not set.</exception>
     /// <exception cref="ValuesFullException">The group has reached its limit for shared values.</exception>
     /// <exception cref="InvalidOperationException">This node has left the group.</exception>
     /// <exception cref="OperationCanceledException"><paramref name="cancellationToken"/> was cancelled.</exception>

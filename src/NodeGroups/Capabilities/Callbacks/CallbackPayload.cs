@@ -13,8 +13,11 @@ internal static class CallbackPayload
     private const int SecretLimit = 256;
 
     /// <summary>Writes the array. The array does not count as a level of the value's JSON.</summary>
-    public static byte[] Write<T>(string secret, T value, JsonTypeInfo<T> type) =>
-        [.. "[\""u8, .. Encoding.ASCII.GetBytes(secret), .. "\","u8, .. JsonPayload.Write(value, type), (byte)']'];
+    public static byte[] Write<T>(string secret, T value, JsonTypeInfo<T> type)
+    {
+        byte[] json = JsonSender<T>.Of(type, isFromResolver: false).Write(value, readsBack: false);
+        return [.. "[\""u8, .. Encoding.ASCII.GetBytes(secret), .. "\","u8, .. json, (byte)']'];
+    }
 
     /// <summary>Reads the secret. Never throws for invalid bytes.</summary>
     public static bool TryReadSecret(ReadOnlyMemory<byte> payload, [NotNullWhen(true)] out string? secret)

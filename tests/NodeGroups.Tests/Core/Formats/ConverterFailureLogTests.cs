@@ -13,7 +13,6 @@ internal sealed class ConverterFailureLogTests
     private const int HandlerFailed = 1300;
     private const int Refused = 1302;
     private const int ValueUnreadable = 1701;
-    private const int NotReadBack = 1712;
 
     private static readonly Type[] s_exceptions = [typeof(KeyNotFoundException), typeof(JsonException)];
 
@@ -110,8 +109,7 @@ internal sealed class ConverterFailureLogTests
     }
 
     [Test]
-    public async Task Shared_values_should_log_the_exception_of_reading_a_value(
-        [Values(ValueUnreadable, NotReadBack)] int eventId)
+    public async Task Shared_values_should_log_or_throw_the_exception_of_reading_a_value()
     {
         FailingConverter converter = new(typeof(KeyNotFoundException));
         using AwaitedLog log = new();
@@ -119,11 +117,14 @@ internal sealed class ConverterFailureLogTests
         Node node = await cluster.StartAsync("node", options => options.LoggerFactory = log);
         ISharedValues<Shop> shops =
             await node.All.GetValuesAsync(ValueMap.Create("shops", converter.TypeInfo), cluster.Token);
+        ISharedValues<int> numbers = await node.All.GetValuesAsync(ValueMap.Create<int>("shops"), cluster.Token);
 
-        await shops.SetAsync("north", new Shop(), cluster.Token);
+        Exception? thrown = Assert.CatchAsync(async () => await shops.SetAsync("north", new Shop(), cluster.Token));
+        await numbers.SetAsync("north", 1, cluster.Token);
 
+        Assert.That(thrown?.InnerException, Is.SameAs(converter.Failure));
         Assert.That(shops.TryGetValue("north", out _), Is.False);
-        Assert.That((await log.FirstAsync(eventId)).Exception, Is.SameAs(converter.Failure));
+        Assert.That((await log.FirstAsync(ValueUnreadable)).Exception, Is.SameAs(converter.Failure));
     }
 
     private sealed class Shop;

@@ -84,12 +84,14 @@ internal sealed class PublicFieldTests
     {
         Ticket read = JsonSerializer.Deserialize("""{"name":"a"}""", Topic.Create<Ticket>("tickets").Message)!;
         Ticket whole = RoundTrip(new Ticket { Name = "b", Number = 2 });
-        Sealed closed = RoundTrip(new Sealed { Name = "a", Extra = 1 });
         using (Assert.EnterMultipleScope())
         {
             Assert.That((read.Name, read.Number), Is.EqualTo(("a", 0)));
             Assert.That((whole.Name, whole.Number), Is.EqualTo(("b", 2)));
-            Assert.That((closed.Name, closed.Extra), Is.EqualTo(("a", 0)), "unknown names are disallowed there");
+            Assert.That(
+                () => RoundTrip(new Sealed { Name = "a", Extra = 1 }),
+                Throws.TypeOf<NotSupportedException>().With.Message.Contains("Sealed.Extra"),
+                "unknown names are disallowed there, so the field is not added");
         }
     }
 

@@ -1,0 +1,60 @@
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace NodeGroups;
+
+/// <summary>Tells the public fields that hold data from those that cannot travel, such as a reference to a parent or a
+/// delegate.</summary>
+internal static class DataTypes
+{
+    /// <summary>Returns whether each value of a type can surely be written and read.</summary>
+    /// <param name="type">The type.</param>
+    /// <param name="options">Options that include fields.</param>
+    public static bool Contains(Type type, JsonSerializerOptions options) => IsData(type, options, []);
+
+    /// <param name="type">The type.</param>
+    /// <param name="options">The source of metadata.</param>
+    /// <param name="known">
+    /// The types seen so far. A type that contains itself may form a cycle, so it is not data.
+    /// </param>
+    private static bool IsData(Type type, JsonSerializerOptions options, Dictionary<Type, bool> known)
+    {
+        type = Nullable.GetUnderlyingType(type) ?? type;
+        if (!known.TryGetValue(type, out bool isData))
+        {
+            known[type] = false;
+            known[type] = isData = !IsOpaque(type) && Find(type, options) is { } json && IsData(json, known);
+        }
+
+        return isData;
+    }
+
+    private static bool IsData(JsonTypeInfo type, Dictionary<Type, bool> known) => type.Kind switch
+    {
+        JsonTypeInfoKind.None => true,
+        JsonTypeInfoKind.Object =>
+            (type.CreateObject is not null || type.ConstructorAttributeProvider is not null)
+            && type.Properties.All(property => IsData(property.PropertyType, type.Options, known)),
+        _ => (type.CreateObject is not null || type.Type.IsArray || type.Type.IsInterface)
+            && IsData(type.ElementType!, type.Options, known),
+    };
+
+    /// <summary>Returns whether a type may hold any value, or none that can be written.</summary>
+    private static bool IsOpaque(Type type) =>
+        type == typeof(object) || type == typeof(JsonElement) || type == typeof(nint) || type == typeof(nuint)
+        || type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(MemberInfo));
+
+    private static JsonTypeInfo? Find(Type type, JsonSerializerOptions options)
+    {
+        try
+        {
+            return options.GetTypeInfo(type);
+        }
+        catch (Exception exception) when (exception is InvalidOperationException or NotSupportedException
+            or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,198 @@
+using System.Numerics;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace NodeGroups.Tests.Values.Whole;
+
+/// <summary>A value arrives whole or its sender throws, with reflection and with generated metadata.</summary>
+[TestFixture(false)]
+[TestFixture(true)]
+internal sealed class WholeValueTests(bool isGenerated)
+{
+    [Test]
+    public void Members_without_a_public_setter_should_arrive()
+    {
+        Order read = Send(Order.Create(5, "tea"));
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(read.Id, Is.EqualTo(5));
+            Assert.That(read.Items, Is.EqualTo(new[] { "tea" }), "the default item is replaced");
+            Assert.That(read.Stock["TEA"], Is.EqualTo(2), "the dictionary keeps its comparer");
+            Assert.That(Send(new GetterOnlyStruct<int>(4)).Value, Is.EqualTo(4));
+        }
+    }
+
+    [Test]
+    public void Json_should_be_that_of_the_declared_metadata()
+    {
+        Kennel kennel = new([new Animal("a"), new Stray("b")]);
+        Topic<Kennel> topic = Declare<Kennel>();
+        Assert.That(topic.Format.Write(kennel), Is.EqualTo(JsonSerializer.SerializeToUtf8Bytes(kennel, topic.Message)));
+    }
+
+    [Test]
+    public void Value_that_would_lose_data_should_throw_and_name_the_member_and_the_fix()
+    {
+        ListView<int> view = new();
+        view.Add(1);
+        using (Assert.EnterMultipleScope())
+        {
+            AssertRefused<Animal>(new Dog("a", "pug"), "Breed", "[JsonDerivedType(typeof(Dog)");
+            AssertRefused(new Kennel([new Dog("a", "pug")]), "$.Animals", "[JsonDerivedType(typeof(Dog)");
+            AssertRefused<Figure>(new Square(2), "Side", "[JsonDerivedType(typeof(Square), \"Square\")]");
+            AssertRefused(new Balance("a", 12345), "$.Amount", "JsonConverter");
+            AssertRefused(new Stack<int>([1, 2, 3]), "Stack<Int32>", "Use a list");
+            AssertRefused(view, "ListView<Int32>.Lines", "Give it a setter");
+            AssertRefused(new Page<int> { 1 }, "Page<Int32>.Total", "[JsonIgnore]");
+            AssertRefused(new Constants { Resource = Stream.Null }, "resource", "[JsonIgnore]");
+        }
+    }
+
+    [Test]
+    public void Value_that_loses_nothing_should_travel_although_others_of_its_type_cannot()
+    {
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(Send<Animal>(new Stray("a") { Seen = 1 }), Is.EqualTo(new Animal("a")));
+            Assert.That(Send<Figure>(new Circle(2)), Is.EqualTo(new Circle(2)));
+            Assert.That(Send(new Balance("a", 0)).Owner, Is.EqualTo("a"));
+            Assert.That(Send(new Litter(default)).Young.IsDefault);
+            Assert.That(Send(new Stack<int>([1])).Pop(), Is.EqualTo(1));
+            Assert.That(Send(new ListView<int> { Number = 2 }).Number, Is.EqualTo(2));
+        }
+    }
+
+    [Test]
+    public void Computed_properties_caches_and_unfit_fields_should_not_be_checked()
+    {
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(Send(new Computed(3)).Number, Is.EqualTo(3));
+            Assert.That(Send(new Cached<int> { Value = 2 }).Value, Is.EqualTo(2));
+            Assert.That(Send(Read(new Ticking { Id = 2 })).Id, Is.EqualTo(2));
+            Assert.That(Send(new Unfit { Id = 2, Changed = () => { }, Parent = new Unfit(), Left = 1 }).Id, Is.EqualTo(2));
+        }
+
+        static Ticking Read(Ticking ticking) => ticking.Reads > 0 ? ticking : throw new InvalidOperationException();
+    }
+
+    [Test]
+    public void Members_that_the_constructor_sets_alike_should_stay_as_they_are()
+    {
+        Topic<Constants> topic = Declare<Constants>();
+        Constants read = Send(new Constants());
+        Assert.That(topic.Format.TryRead("""{"names":["other"]}"""u8.ToArray(), out Constants? other));
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(read.Formatter, Is.InstanceOf<FancyFormatter>());
+            Assert.That((read.Allowed.Single(), read.Limit, read.Shown), Is.EqualTo((1, 5, 3)));
+            Assert.That(other!.Names, Is.EqualTo(new[] { "other" }));
+            Assert.That(Constants.Shared, Is.EqualTo(new[] { "shared" }));
+        }
+    }
+
+    [Test]
+    public void Lazy_query_should_run_once()
+    {
+        int runs = 0;
+        Query read = Send(new Query { Rows = Enumerable.Range(1, 1).Select(row => row + runs++) });
+        Assert.That((read.Rows.Single(), runs), Is.EqualTo((1, 1)));
+    }
+
+    [Test]
+    public void Subclass_should_be_found_in_a_lazy_query_that_runs_once()
+    {
+        int runs = 0;
+        Assert.That(Send(Adopt(new Animal("a"))).Single().Name, Is.EqualTo("a"));
+        Assert.That(runs, Is.EqualTo(1));
+        AssertRefused(Adopt(new Dog("a", "pug")), "Breed", "[JsonDerivedType");
+
+        IEnumerable<Animal> Adopt(Animal animal)
+        {
+            runs++;
+            yield return animal;
+        }
+    }
+
+    [Test]
+    public void Tuple_should_arrive_or_ask_for_IncludeFields()
+    {
+        Span span = new((1, 31));
+        if (isGenerated)
+        {
+            AssertRefused(span, "Item1", "IncludeFields");
+        }
+
+        Assert.That(Send(span, isGenerated ? Topic.Create("t", FieldJson.Default.Span) : null), Is.EqualTo(span));
+    }
+
+    [Test]
+    public void Converters_and_options_of_the_application_should_decide()
+    {
+        JsonSerializerOptions options = new()
+        {
+            TypeInfoResolver = isGenerated ? SampleJson.Default : new DefaultJsonTypeInfoResolver(),
+            Converters = { new BigIntegerConverter() },
+            IgnoreReadOnlyProperties = true,
+            ReferenceHandler = ReferenceHandler.Preserve,
+        };
+        Balance balance = new("a", BigInteger.Pow(10, 30));
+        Order order = Send(Order.Create(5, "tea"), Topic.Create<Order>("t", options));
+        using (Assert.EnterMultipleScope())
+        {
+            Assert.That(Send(balance, Topic.Create<Balance>("t", options)), Is.EqualTo(balance));
+            Assert.That((order.Id, order.Items.Single()), Is.EqualTo((0, "tea")));
+        }
+    }
+
+    [Test]
+    public void Renamed_parameter_should_be_unreadable_whatever_was_read_before()
+    {
+        ValueFormat<Batch<RenamedCharge>> format = Topic.Create<Batch<RenamedCharge>>("t", new JsonSerializerOptions
+        {
+            TypeInfoResolver = JsonTypeInfoResolver.Combine(
+                isGenerated ? SampleJson.Default : new DefaultJsonTypeInfoResolver(), new DefaultJsonTypeInfoResolver()),
+        }).Format;
+        string[] healthy = ["""{"key":"a","total":1}""", """{"key":"a","total":1,"note":2}""", """{"key":"a"}"""];
+        foreach (string charge in healthy.Concat(healthy))
+        {
+            Assert.That(ReadBatch(charge), Is.Null, charge);
+            Assert.That(
+                ReadBatch(charge + """,{"key":"b","amount":42}""")?.Message,
+                Does.Contain("RenamedCharge.Total").And.Contain("'amount'").And.Contain("JsonPropertyName"));
+        }
+
+        Exception? ReadBatch(string charges) => format.Read(Encoding.UTF8.GetBytes($$"""{"charges":[{{charges}}]}"""), out _);
+    }
+
+    [Test]
+    public void Added_and_removed_parameters_should_be_read()
+    {
+        byte[] json = Declare<Batch<Charge>>().Format.Write(new Batch<Charge>([new Charge("a", 42)]));
+        for (int i = 0; i < 2; i++)
+        {
+            Assert.That(Declare<Batch<LongerCharge>>().Format.TryRead(json, out Batch<LongerCharge>? longer));
+            Assert.That(Declare<Batch<ShorterCharge>>().Format.TryRead(json, out Batch<ShorterCharge>? shorter));
+            Assert.That(
+                (longer!.Charges[0], shorter!.Charges[0]),
+                Is.EqualTo((new LongerCharge("a", 42, null), new ShorterCharge("a"))));
+        }
+    }
+
+    private Topic<T> Declare<T>() => isGenerated
+        ? Topic.Create("values", (JsonTypeInfo<T>)SampleJson.Default.GetTypeInfo(typeof(T))!)
+        : Topic.Create<T>("values");
+
+    private T Send<T>(T value, Topic<T>? topic = null)
+    {
+        ValueFormat<T> format = (topic ?? Declare<T>()).Format;
+        Assert.That(format.Read(format.Write(value), out T? read), Is.Null);
+        return read!;
+    }
+
+    private void AssertRefused<T>(T value, string member, string fix) => Assert.That(
+        () => Declare<T>().Format.Write(value),
+        Throws.TypeOf<NotSupportedException>().With.Message.Contains(member).IgnoreCase.And.Message.Contains(fix));
+}
