@@ -33,10 +33,13 @@ internal static class DataTypes
     private static bool IsData(JsonTypeInfo type, Dictionary<Type, bool> known) => type.Kind switch
     {
         JsonTypeInfoKind.None => true,
+        JsonTypeInfoKind.Object when type is { Type.IsAbstract: true, PolymorphismOptions: { } kinds } =>
+            kinds.DerivedTypes.All(kind =>
+                kind.TypeDiscriminator is not null && IsData(kind.DerivedType, type.Options, known)),
         JsonTypeInfoKind.Object =>
             (type.CreateObject is not null || type.ConstructorAttributeProvider is not null)
             && type.Properties.All(property => IsData(property.PropertyType, type.Options, known)),
-        _ => (type.CreateObject is not null || type.Type.IsArray || type.Type.IsInterface)
+        _ => (type.CreateObject is not null || type.Type.IsInterface || ReadableTypes.CanCreate(type))
             && IsData(type.ElementType!, type.Options, known),
     };
 

@@ -38,6 +38,13 @@ internal sealed class JsonContract
 
     public bool HasDoubtfulProperties { get; }
 
+    /// <summary>Gets the metadata that writes a copy for comparison.</summary>
+    public JsonTypeInfo Copies => field ??= JsonCopies.CreateOptions(_options, static (_, _) => true).GetTypeInfo(_root);
+
+    /// <summary>Gets the same metadata without the computed properties, which may throw in a copy.</summary>
+    public JsonTypeInfo CopiesWithoutComputed =>
+        field ??= JsonCopies.CreateOptions(_options, IsCompared).GetTypeInfo(_root);
+
     /// <summary>Returns the contract of a declared type; null if its metadata must be used as it is.</summary>
     /// <param name="type">The metadata that values are declared with.</param>
     /// <param name="isFromResolver">
@@ -99,6 +106,9 @@ internal sealed class JsonContract
             return null;
         }
     }
+
+    private bool IsCompared(JsonTypeInfo type, JsonPropertyInfo property) =>
+        FindRule(type.Type)?.IsComputed(property.Name) != true;
 
     private void VisitDeclared(Type type) => Visit(type)?.OnDeclared();
 

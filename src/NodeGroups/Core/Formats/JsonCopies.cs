@@ -7,20 +7,40 @@ namespace NodeGroups;
 /// <summary>Writes a value that has been read from JSON, in order to compare it with another.</summary>
 internal static class JsonCopies
 {
-    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> s_options = [];
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> s_stateOnly = [];
 
-    public static byte[] Write(object? copy, JsonTypeInfo type)
+    /// <summary>Creates metadata that can write a copy, and that omits the properties that a filter rejects.</summary>
+    public static JsonSerializerOptions CreateOptions(
+        JsonSerializerOptions declared, Func<JsonTypeInfo, JsonPropertyInfo, bool> isWritten)
     {
         // The copy's object members hold a JsonElement, for which generated metadata may have no entry.
-        JsonSerializerOptions options = s_options.GetValue(type.Options, static declared =>
+        JsonSerializerOptions options = new(declared)
         {
-            JsonSerializerOptions wider = new(declared)
-            {
-                TypeInfoResolver = JsonTypeInfoResolver.Combine(declared.TypeInfoResolver, AnyJson.Default),
-            };
-            wider.MakeReadOnly();
-            return wider;
-        });
-        return JsonSerializer.SerializeToUtf8Bytes(copy, options.GetTypeInfo(type.Type));
+            TypeInfoResolver = JsonTypeInfoResolver.Combine(declared.TypeInfoResolver, AnyJson.Default)
+                .WithAddedModifier(type =>
+                {
+                    foreach (JsonPropertyInfo property in type.Properties)
+                    {
+                        if (!isWritten(type, property))
+                        {
+                            property.Get = null;
+                        }
+                    }
+                }),
+        };
+        options.MakeReadOnly();
+        return options;
     }
+
+    /// <summary>Returns whether two values have the same JSON, apart from their computed properties.</summary>
+    public static bool HaveSameState(object one, object other, JsonTypeInfo type)
+    {
+        JsonTypeInfo state = s_stateOnly
+            .GetValue(type.Options, static declared => CreateOptions(declared, HoldsState))
+            .GetTypeInfo(type.Type);
+        return JsonSerializer.SerializeToUtf8Bytes(one, state).AsSpan()
+            .SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(other, state));
+    }
+
+    private static bool HoldsState(JsonTypeInfo type, JsonPropertyInfo property) => HiddenSetters.HoldsState(property);
 }

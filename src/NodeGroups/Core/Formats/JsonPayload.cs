@@ -34,6 +34,7 @@ internal static class JsonPayload
             return new JsonException("The JSON is not valid UTF-8.");
         }
 
+        int pending = FinalValues.Count;
         try
         {
             if (type.Options.MaxDepth > DepthLimit)
@@ -47,6 +48,10 @@ internal static class JsonPayload
         catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
         {
             return exception;
+        }
+        finally
+        {
+            FinalValues.Discard(pending);
         }
     }
 

@@ -29,17 +29,11 @@ internal static class ReadableTypes
         json is { Kind: JsonTypeInfoKind.Object, Properties.Count: 0, OriginatingResolver: JsonSerializerContext }
         && Probe(json, "{}"u8) is InvalidOperationException;
 
-    private static bool CanRead(JsonPropertyInfo property, HashSet<Type> seen)
-    {
-        if (property.CustomConverter is not { } converter || IsBuiltIn(converter))
-        {
-            return property.CustomConverter is not null || CanRead(property.PropertyType, property.Options, seen);
-        }
+    public static bool IsBuiltIn(JsonConverter converter) =>
+        converter.GetType().Assembly == typeof(JsonConverter).Assembly;
 
-        JsonSerializerOptions options = new(property.Options);
-        options.Converters.Insert(0, converter);
-        return CanRead(property.PropertyType, options, []);
-    }
+    private static bool CanRead(JsonPropertyInfo property, HashSet<Type> seen) =>
+        property.CustomConverter is not null || CanRead(property.PropertyType, property.Options, seen);
 
     private static bool CanRead(Type type, JsonSerializerOptions options, HashSet<Type> seen)
     {
@@ -81,9 +75,6 @@ internal static class ReadableTypes
         !json.Type.IsAbstract && json.ConstructorAttributeProvider is ConstructorInfo constructor
         && constructor.GetParameters().Length
             == json.Properties.Count(static property => property.AssociatedParameter is { IsMemberInitializer: false });
-
-    private static bool IsBuiltIn(JsonConverter converter) =>
-        converter.GetType().Assembly == typeof(JsonConverter).Assembly;
 
     /// <summary>Returns whether reading a sample succeeds, or fails only because of the sample.</summary>
     private static bool IsSupported(JsonTypeInfo json, ReadOnlySpan<byte> sample) =>

@@ -45,7 +45,7 @@ internal sealed class WholeValueTests(bool isGenerated)
             AssertRefused(new Balance("a", 12345), "$.Amount", "JsonConverter");
             AssertRefused(new Stack<int>([1, 2, 3]), "Stack<Int32>", "Use a list");
             AssertRefused(view, "ListView<Int32>.Lines", "Give it a setter");
-            AssertRefused(new Page<int> { 1 }, "Page<Int32>.Total", "[JsonIgnore]");
+            AssertRefused(new Page<int> { Total = 9 }, "Page<Int32>.Total", "[JsonIgnore]");
             AssertRefused(new Constants { Resource = Stream.Null }, "resource", "[JsonIgnore]");
         }
     }
