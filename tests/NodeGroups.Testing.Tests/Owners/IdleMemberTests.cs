@@ -113,10 +113,8 @@ public sealed class IdleMemberTests
         RunAll(hosts[1]);
         await cluster.UntilAsync(() => runs.Count == jobs.Length, within: Seconds(3));
 
-        // A member that has joined for another purpose has the same probation as any new node.
+        // A member that has joined for another purpose has no probation.
         RunAll(hosts[0]);
-        await cluster.DelayAsync(Seconds(29));
-        Assert.That(runs, Has.Count.EqualTo(jobs.Length));
         await cluster.UntilAsync(() => runs.Exists(run => run.Host == "idle"), within: Seconds(4));
 
         void RunAll(TestHost host) => Array.ForEach(jobs, job => _ = host.Node.RunOnOneAsync(job, stop =>

@@ -85,6 +85,38 @@ public sealed class StartingMemberTests
         });
 
     [Test]
+    public Task Startup_should_end_if_it_waits_for_the_group_and_for_a_job() =>
+        TestCluster.RunAsync(seed: 7, static async cluster =>
+        {
+            Crew crew = new(cluster);
+            using IDisposable alone = cluster.Always(() => !crew.HasOverlap);
+            TestHost first = (await crew.StartManyAsync(1))[0];
+            Task starting = cluster.StartAsync("new", host =>
+            {
+                crew.Add(host);
+                host.Services.AddHostedService(_ => new WaitingService(() => cluster.UntilAsync(
+                    () => crew.Working.Any(work => work.Node.Name == "new"), within: Seconds(65))));
+            });
+
+            await cluster.UntilAsync(() => first.Node.Groups.Get(Crew.Group).Members.Count == 2, within: Seconds(1));
+            await starting;
+        });
+
+    [Test]
+    public Task Member_that_has_joined_should_own_keys_without_a_probation() =>
+        TestCluster.RunAsync(seed: 8, static async cluster =>
+        {
+            foreach (string name in (string[])["a", "b", "c", "d"])
+            {
+                INode node = (await cluster.StartAsync(name)).Node;
+                IGroup group = await node.JoinAsync("report");
+                _ = node.RunOnOneAsync("report", static stop => Task.Delay(Timeout.Infinite, stop));
+                await cluster.DelayAsync(Seconds(3));
+                Assert.That(Crew.Keys.Select(key => group.View.FindOwner(key)!.Name), Does.Contain(name));
+            }
+        });
+
+    [Test]
     public Task Only_instance_should_own_all_keys_while_it_starts() =>
         TestCluster.RunAsync(seed: 3, static async cluster =>
         {
@@ -147,5 +179,12 @@ public sealed class StartingMemberTests
                 s_topic, static (_, _, _) => Task.CompletedTask, static options => options.Group = Subscribers);
         crew.Add(host);
         SlowService.Add(host, startTime);
+    }
+
+    private sealed class WaitingService(Func<Task> wait) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => wait();
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -20,10 +20,10 @@ internal sealed class WorkerMembership(INode node, GroupName group, NodeContext?
     /// that.</summary>
     public bool IsWorker { get; private set; }
 
-    public async Task<IGroup> JoinAsync(CancellationToken cancellationToken)
+    public async Task<IGroup> JoinAsync(bool isWorker, CancellationToken cancellationToken)
     {
         // The announcement comes first, so that other nodes learn of it together with the join.
-        Announce(isWorker: true);
+        Announce(isWorker);
         try
         {
             _handle ??= await node.JoinAsync(group, null, cancellationToken).ConfigureAwait(false);
