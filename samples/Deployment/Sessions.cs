@@ -11,15 +11,8 @@ internal static class Sessions
 
     public static void AddSessionsAndSignIn(this WebApplicationBuilder builder)
     {
-        if (string.IsNullOrWhiteSpace(builder.Configuration["NodeGroups:SeedsFolder"]))
-        {
-            builder.Services.AddNodeGroupsDistributedCache();
-        }
-        else
-        {
-            // The last instance to stop saves the entries in that folder, and the first to start loads them.
-            builder.Services.AddNodeGroupsDistributedCache(cache => cache.KeepOnDiskFor = TimeSpan.FromMinutes(15));
-        }
+        // With a seeds folder, the last instance to stop saves the entries there, and the first to start loads them.
+        builder.Services.AddNodeGroupsDistributedCache();
 
         // Behind a proxy with HTTPS, the cookies then never travel without it.
         builder.Services.AddSession(session => session.Cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest);

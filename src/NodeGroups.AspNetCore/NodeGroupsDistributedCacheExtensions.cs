@@ -18,8 +18,8 @@ public static class NodeGroupsDistributedCacheExtensions
     /// <param name="configure">A callback that configures the options.</param>
     /// <returns>The same service collection.</returns>
     /// <remarks>Reads are local. A write returns when every instance that may serve reads has it. The entries are lost
-    /// when the last instance stops, unless it shuts down gracefully with
-    /// <see cref="NodeGroupsCacheOptions.KeepOnDiskFor"/>. During a network partition, each side serves its own copy.
+    /// when the last instance stops, unless it shuts down gracefully and can save them in the seeds folder (see
+    /// <see cref="NodeGroupsCacheOptions.KeepOnDiskFor"/>). During a network partition, each side serves its own copy.
     /// This cache replaces <c>AddDistributedMemoryCache</c>, in either order of registration.</remarks>
     public static IServiceCollection AddNodeGroupsDistributedCache(
         this IServiceCollection services, Action<NodeGroupsCacheOptions>? configure = null)

@@ -1,7 +1,7 @@
 namespace NodeGroups.Caching;
 
 /// <summary>
-/// Determines at startup, from the files that <c>KeepOnDiskFor</c> leaves in the seeds folder, whether the distributed
+/// Determines at startup, from the files that saving leaves in the seeds folder, whether the distributed
 /// cache's previous entries were lost, and why. The result is only logged.
 /// </summary>
 /// <remarks>The instance that deletes saved entries reports their loss. Any other loss is reported only by instances
@@ -46,6 +46,11 @@ internal sealed class SavedEntriesLossCheck(SavedFiles files, InstanceFiles inst
         if ((obstacle ?? (HasDiscarded ? ReadError?.Message : null)) is { } reason)
         {
             return reason;
+        }
+
+        if (files.HasVeto && Found.Contains(files.SavedMarker))
+        {
+            return files.VetoReason;
         }
 
         if (await IsInstanceMissingAsync(replica).ConfigureAwait(false))

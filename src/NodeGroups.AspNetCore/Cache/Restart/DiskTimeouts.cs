@@ -55,6 +55,18 @@ internal sealed class DiskTimeouts(Platform platform, RestartDiagnostics diagnos
     /// <exception cref="TimeoutException">The key ring does not respond.</exception>
     public Task<byte[]> UseKeyRingAsync(Func<byte[]> use) => WaitAsync(_disk.RunAsync(use), KeyRing);
 
+    /// <summary>Uses the key ring once, within <see cref="DefaultSaving.KeyRingTimeout"/>.</summary>
+    /// <exception cref="TimeoutException">The key ring takes longer.</exception>
+    public async Task<byte[]> UseKeyRingBrieflyAsync(Func<byte[]> use)
+    {
+        Task<byte[]> attempt = _disk.RunAsync(use);
+        await ObserveAsync(attempt).WaitAsync(DefaultSaving.KeyRingTimeout, platform.Clock)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return attempt.IsCompleted
+            ? await attempt.ConfigureAwait(false)
+            : throw new TimeoutException($"Timed out after waiting for {KeyRing}. Set KeepOnDiskFor to wait longer.");
+    }
+
     /// <summary>Uses the key ring, and retries while its store fails, as a database does after a reboot.</summary>
     /// <param name="use">Uses the key ring.</param>
     /// <param name="timeout">The longest wait.</param>

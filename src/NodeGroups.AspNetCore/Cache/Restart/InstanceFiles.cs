@@ -24,8 +24,12 @@ internal sealed class InstanceFiles(NodeContext node, DiskTimeouts disk, string 
     /// <summary>Acquires the folder lock.</summary>
     /// <param name="limit">The longest wait.</param>
     /// <param name="beforeAttempt">Can end the wait by an exception.</param>
+    /// <param name="isNeeded">Returns whether to keep waiting for a busy lock, given the time so far; null to wait in
+    /// any case.</param>
+    /// <returns>The lock; null if it is busy and not needed.</returns>
     /// <exception cref="TimeoutException">Another instance keeps the lock, or the disk does not respond.</exception>
-    public async Task<IDisposable> LockFolderAsync(TimeSpan limit, Action? beforeAttempt = null)
+    public async Task<IDisposable?> LockFolderAsync(
+        TimeSpan limit, Action? beforeAttempt = null, Func<TimeSpan, Task<bool>>? isNeeded = null)
     {
         long since = _clock.GetTimestamp();
         bool hasLogged = false;
@@ -36,6 +40,11 @@ internal sealed class InstanceFiles(NodeContext node, DiskTimeouts disk, string 
                 is { } held)
             {
                 return new FolderLock(disk, held);
+            }
+
+            if (isNeeded is not null && !await isNeeded(_clock.GetElapsedTime(since)).ConfigureAwait(false))
+            {
+                return null;
             }
 
             if (!hasLogged && _clock.GetElapsedTime(since) >= DiskTimeouts.LogDelay)

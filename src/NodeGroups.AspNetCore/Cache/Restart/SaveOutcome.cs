@@ -1,6 +1,6 @@
 namespace NodeGroups.Caching;
 
-/// <summary>What happened to the cache entries when an instance with <c>KeepOnDiskFor</c> shut down.</summary>
+/// <summary>What happened to the cache entries when an instance that uses the disk shut down.</summary>
 internal enum SaveOutcome
 {
     /// <summary>Another instance has acknowledged all entries.</summary>
@@ -20,4 +20,7 @@ internal enum SaveOutcome
 
     /// <summary>An instance without a file still runs.</summary>
     PeerLacksOption,
+
+    /// <summary>An instance of another user has written the veto.</summary>
+    Vetoed,
 }

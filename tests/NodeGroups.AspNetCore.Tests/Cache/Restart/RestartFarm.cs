@@ -33,7 +33,7 @@ internal sealed class RestartFarm(TestCluster cluster)
 
     public static string CacheFolder => Path.Combine(SeedsFolder, "cache-37a8eec1ce19687d");
 
-    public TimeSpan KeepOnDiskFor { get; set; } = TimeSpan.FromMinutes(15);
+    public TimeSpan? KeepOnDiskFor { get; set; } = TimeSpan.FromMinutes(15);
 
     public long BytesLimit { get; set; } = 8 << 20;
 
@@ -85,7 +85,7 @@ internal sealed class RestartFarm(TestCluster cluster)
         cluster.TimeLimit = TimeSpan.FromHours(5);
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.SetMinimumLevel(LogLevel.Information);
-        (TimeSpan keepFor, long limit) = (KeepOnDiskFor, BytesLimit);
+        (TimeSpan? keepFor, long limit) = (KeepOnDiskFor, BytesLimit);
         builder.Services.AddNodeGroups(static node => node.SeedsFolder = "/seeds").AddSingleton(Keys)
             .AddNodeGroupsDistributedCache(cache => (cache.KeepOnDiskFor, cache.BytesLimit) = (keepFor, limit));
         Configure?.Invoke(builder.Services);
