@@ -85,9 +85,15 @@ internal sealed class Slowness(Shop shop) : Incident(shop)
     private async Task InfectAsync(TestHost victim, TimeSpan duration)
     {
         Sickness sickness = Sickness.Draw(Referee);
+        if (sickness.Kind == SicknessKind.Starvation)
+        {
+            // The delay must pass a few times, or the starved instance never acts on what it has missed.
+            duration = TimeSpan.FromSeconds(Math.Max(duration.TotalSeconds, 3 * sickness.Degree));
+        }
+
         Patient patient = new(Cluster, victim, sickness);
         Ward.Excuse(sickness.Excuses, duration, victim);
-        Referee.OnPaused(victim.Name, duration + Sickness.LongestDelay);
+        Referee.OnPaused(victim.Name, duration + sickness.LongestDelay);
         patient.Infect();
         await LastAsync(victim, duration);
         patient.Cure();

@@ -25,8 +25,12 @@ internal enum SicknessKind
 /// <param name="Respite">The seconds between two pauses or hitches.</param>
 internal sealed record Sickness(SicknessKind Kind, double Degree, double Respite = 0)
 {
-    /// <summary>Gets the longest delay or pause, which can outlast the sickness.</summary>
-    public static TimeSpan LongestDelay { get; } = TimeSpan.FromSeconds(15);
+    private const double LongestSeconds = 15;
+    private const double LongestStarvationSeconds = 60;
+
+    /// <summary>Gets a limit of the delay or pause, which can outlast the sickness.</summary>
+    public TimeSpan LongestDelay =>
+        TimeSpan.FromSeconds(Kind == SicknessKind.Starvation ? Math.Max(Degree, LongestSeconds) : LongestSeconds);
 
     /// <summary>Gets what it excuses. A merely slow machine excuses nothing. One that is responsive itself, and receives nothing
     /// for longer than a lease lasts, cannot tell that from a cut.</summary>
@@ -41,7 +45,8 @@ internal sealed record Sickness(SicknessKind Kind, double Degree, double Respite
     public static Sickness Draw(Referee referee)
     {
         SicknessKind kind = referee.Choose(Enum.GetValues<SicknessKind>());
-        double seconds = referee.DrawLogarithmic(0.03, LongestDelay.TotalSeconds);
+        double longest = kind == SicknessKind.Starvation ? LongestStarvationSeconds : LongestSeconds;
+        double seconds = referee.DrawLogarithmic(0.03, longest);
         return kind switch
         {
             SicknessKind.ThinUpload => new(kind, Math.Round(referee.DrawLogarithmic(200, 5_000_000))),

@@ -17,7 +17,9 @@ internal static class SickCommand
     private static readonly Option<string> s_redis =
         Declare.Text("--redis", "The address of a Redis server for this trial, as HOST:PORT.", isRequired: true);
 
-    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each sickness.", 18, 600);
+    private static readonly Option<double> s_seconds =
+        Declare.Positive("--seconds", "The time of each sickness. Starvation lasts five times as long.", 18, 600);
+
     private static readonly Option<string> s_out = Declare.Text("--out", "A folder for the log of each process.");
 
     private static readonly Option<bool> s_exhaust = Declare.Flag(
@@ -55,7 +57,7 @@ internal static class SickCommand
         }
 
         TimeSpan phase = TimeSpan.FromSeconds(arguments.GetValue(s_seconds));
-        using EarlyEnd end = new(TimeSpan.FromMinutes(3) + (s_phases.Length * phase));
+        using EarlyEnd end = new(TimeSpan.FromMinutes(3) + ((s_phases.Length + SickRun.PhasesOfStarvation) * phase));
 
         // The server garbage collector of .NET 10 can crash when the heap is exhausted, which would end the last phase.
         bool exhausts = arguments.GetValue(s_exhaust);

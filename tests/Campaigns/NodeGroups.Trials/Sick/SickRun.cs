@@ -2,11 +2,14 @@ namespace NodeGroups.Trials;
 
 /// <summary>Takes the last instance of a farm through three sicknesses, while its users count.</summary>
 /// <param name="farm">The farm, which has started.</param>
-/// <param name="phase">The time of each sickness.</param>
+/// <param name="phase">The time of each sickness. Starvation lasts five times as long.</param>
 /// <param name="end">Ends the run early.</param>
 internal sealed class SickRun(SessionFarm farm, TimeSpan phase, CancellationToken end) : IDisposable
 {
-    private const int BlockingClients = 60;
+    /// <summary>A starved instance is at risk only after about half a minute.</summary>
+    public const int PhasesOfStarvation = 5;
+
+    private const int BlockingClients = 200;
     private const int MomentsWithoutMemory = 3;
 
     private static readonly TimeSpan s_recovery = TimeSpan.FromSeconds(20);
@@ -23,7 +26,7 @@ internal sealed class SickRun(SessionFarm farm, TimeSpan phase, CancellationToke
 
     public Task StarveAsync()
     {
-        Task over = Task.Delay(phase, end);
+        Task over = Task.Delay(PhasesOfStarvation * phase, end);
         return Task.WhenAll(Enumerable.Range(0, BlockingClients).Select(async _ =>
         {
             while (!over.IsCompleted)
