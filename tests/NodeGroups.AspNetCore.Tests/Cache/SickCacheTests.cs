@@ -80,6 +80,80 @@ internal sealed class SickCacheTests
             await ExpectAsync(cluster, "12");
         });
 
+    /// <summary>The delay ends abruptly, or becomes so mild that it explains only a part of the silence.</summary>
+    [Test]
+    [Sweep(HasDistinctCases = true)]
+    public Task Deeply_starved_instance_should_never_serve_alone([Values(3, 2)] int count) =>
+        TestCluster.RunAsync(1, (double[])[45, count], static async (cluster, arguments) =>
+        {
+            TestHost[] hosts = await StartManyAsync(cluster, (int)arguments[1]);
+            TestHost starved = hosts[^1];
+            starved.Starve(Seconds(arguments[0]));
+            List<Task> calls = [];
+            for (int second = 1; second <= 150; second++)
+            {
+                if (second == 100)
+                {
+                    starved.Starve(Seconds(1));
+                }
+
+                await Cache(hosts[0]).SetStringAsync(Key, $"{second}");
+                calls.AddRange([ReadAsync(second), WriteAsync($"key-{second}")]);
+                await cluster.DelayAsync(Seconds(1));
+            }
+
+            starved.Starve(TimeSpan.Zero);
+            await Task.WhenAll(calls);
+            await cluster.DelayAsync(Seconds(20));
+            await ExpectAsync(cluster, "150");
+
+            async Task ReadAsync(int written)
+            {
+                string? read = await ReadOrTimeOutAsync(starved);
+                Assert.That(read == nameof(TimeoutException) || (int.TryParse(read, out int got) && got >= written), read);
+            }
+
+            async Task WriteAsync(string key)
+            {
+                Task write = Cache(starved).SetStringAsync(key, "own");
+                await write.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Assert.That(write.IsFaulted || await Cache(hosts[0]).GetStringAsync(key) is not null, key);
+            }
+        });
+
+    [TestCase(0.5, 2)]
+    [TestCase(4, 2)]
+    [TestCase(0.5, 3)]
+    [TestCase(1, 3)]
+    public Task Lagging_survivor_should_serve_soon_after_its_peer_has_left_the_view(double delay, int count) =>
+        TestCluster.RunAsync(1, (double[])[delay, count], static async (cluster, arguments) =>
+        {
+            TestHost[] hosts = await StartManyAsync(cluster, (int)arguments[1]);
+            (TestHost survivor, NodeId failed) = (hosts[^1], hosts[0].Node.Id);
+            await Cache(hosts[0]).SetStringAsync(Key, "session");
+            survivor.Starve(Seconds(arguments[0]));
+            await cluster.DelayAsync(Seconds(10));
+
+            cluster.Crash(hosts[0]);
+            await cluster.UntilAsync(() => !survivor.Node.All.View.Contains(failed), within: Seconds(600));
+            await cluster.DelayAsync(Seconds(0.5));
+
+            // With a third instance, each call of a slow instance also needs that instance's answer.
+            TimeSpan limit = Seconds(1.5 + ((hosts.Length - 2) * 2 * arguments[0]));
+            Task<string?> read = ReadUntilAnsweredAsync();
+            Assert.That(await read.WaitAsync(limit, cluster.Clock), Is.EqualTo("session"));
+            if (hosts.Length == 2)
+            {
+                await Cache(survivor).SetStringAsync("other", "value").WaitAsync(Seconds(0.01), cluster.Clock);
+            }
+
+            async Task<string?> ReadUntilAnsweredAsync()
+            {
+                string? answer = await ReadOrTimeOutAsync(survivor);
+                return answer == nameof(TimeoutException) ? await ReadOrTimeOutAsync(survivor) : answer;
+            }
+        });
+
     [TestCase(3)]
     [TestCase(8)]
     public Task Write_of_a_starved_instance_should_return_only_when_the_others_have_it(int delay) =>
