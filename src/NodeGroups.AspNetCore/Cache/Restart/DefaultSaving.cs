@@ -10,10 +10,13 @@ namespace NodeGroups.Caching;
 /// limits for that case.</summary>
 internal static class DefaultSaving
 {
+    /// <summary>The share of a core from which the process counts as busy while it waits for the key ring.</summary>
+    public const double BusyShare = 0.07;
+
     /// <summary>The longest downtime after which saved entries are loaded.</summary>
     public static readonly TimeSpan Downtime = TimeSpan.FromMinutes(15);
 
-    /// <summary>The longest wait for the key ring. With the steps on the disk, it delays startup by at most a
+    /// <summary>The longest idle wait for the key ring. With the steps on the disk, it delays startup by at most a
     /// second.</summary>
     public static readonly TimeSpan KeyRingTimeout = TimeSpan.FromMilliseconds(900);
 

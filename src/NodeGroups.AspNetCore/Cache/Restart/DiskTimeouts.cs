@@ -55,13 +55,28 @@ internal sealed class DiskTimeouts(Platform platform, RestartDiagnostics diagnos
     /// <exception cref="TimeoutException">The key ring does not respond.</exception>
     public Task<byte[]> UseKeyRingAsync(Func<byte[]> use) => WaitAsync(_disk.RunAsync(use), KeyRing);
 
-    /// <summary>Uses the key ring once, within <see cref="DefaultSaving.KeyRingTimeout"/>.</summary>
+    /// <summary>Uses the key ring once, and waits until the process has been idle for
+    /// <see cref="DefaultSaving.KeyRingTimeout"/>.</summary>
+    /// <remarks>A small container compiles the code of a key ring for seconds, especially with EF Core. Waiting for
+    /// that delays nothing, because Data Protection loads the key ring at startup anyway.</remarks>
+    /// <param name="use">Uses the key ring.</param>
+    /// <param name="timeout">The longest wait of a busy process.</param>
     /// <exception cref="TimeoutException">The key ring takes longer.</exception>
-    public async Task<byte[]> UseKeyRingBrieflyAsync(Func<byte[]> use)
+    public async Task<byte[]> UseKeyRingBrieflyAsync(Func<byte[]> use, TimeSpan timeout)
     {
         Task<byte[]> attempt = _disk.RunAsync(use);
-        await ObserveAsync(attempt).WaitAsync(DefaultSaving.KeyRingTimeout, platform.Clock)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Task ended = ObserveAsync(attempt);
+        long since = platform.Clock.GetTimestamp();
+        TimeSpan step = DefaultSaving.KeyRingTimeout / 3;
+        TimeSpan idle = TimeSpan.Zero;
+        while (!attempt.IsCompleted && idle < DefaultSaving.KeyRingTimeout
+            && platform.Clock.GetElapsedTime(since) < timeout)
+        {
+            TimeSpan used = platform.CpuTime;
+            await ended.WaitAsync(step, platform.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            idle += platform.CpuTime - used < DefaultSaving.BusyShare * step ? step : TimeSpan.Zero;
+        }
+
         return attempt.IsCompleted
             ? await attempt.ConfigureAwait(false)
             : throw new TimeoutException($"Timed out after waiting for {KeyRing}. Set KeepOnDiskFor to wait longer.");

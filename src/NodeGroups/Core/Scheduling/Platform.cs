@@ -39,6 +39,9 @@ internal abstract class Platform
     /// <summary>Gets the bytes that have survived the latest full garbage collection.</summary>
     public virtual long LiveHeapBytes => 0;
 
+    /// <summary>Gets the CPU time that the process has used.</summary>
+    public virtual TimeSpan CpuTime => TimeSpan.Zero;
+
     /// <summary>Gets the disk of the data folder.</summary>
     public abstract IDisk Disk { get; }
 

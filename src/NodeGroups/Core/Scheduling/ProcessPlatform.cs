@@ -42,6 +42,8 @@ internal sealed class ProcessPlatform : Platform
 
     public override string DrawSecret(int digits) => RandomNumberGenerator.GetHexString(digits, lowercase: true);
 
+    public override TimeSpan CpuTime => Environment.CpuUsage.TotalTime;
+
     public override long HeapLimit => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     public override long LiveHeapBytes

@@ -76,6 +76,24 @@ internal sealed class DefaultSavingTests
         });
 
     [Test]
+    public Task Key_ring_should_be_awaited_while_the_process_is_busy([Values] bool isBusy) =>
+        TestCluster.RunAsync(1, isBusy, static async (cluster, isBusy) =>
+        {
+            RestartFarm farm = new(cluster) { KeepOnDiskFor = null };
+            TestHost first = await farm.StartWithEntriesAsync();
+            await Cache(first).RemoveAsync(Ticket);
+            await cluster.StopAsync(first);
+
+            // A container with a tenth of a core compiles the key ring's code for seconds.
+            farm.CpuShare = isBusy ? 0.1 : 0.01;
+            farm.Faults = share => DelayKeyRing(share, () => cluster.DelayAsync(Seconds(8)));
+            TimeSpan start = cluster.Elapsed;
+            await farm.ExpectAtStartAsync(isBusy ? "tea" : null);
+
+            Assert.That(cluster.Elapsed - start, Is.LessThan(Seconds(isBusy ? 9 : 1)));
+        });
+
+    [Test]
     public Task Instance_should_not_save_while_one_of_another_user_is_unreachable() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
@@ -193,6 +211,14 @@ internal sealed class DefaultSavingTests
     private static Task<TestHost[]> StartTogetherAsync(RestartFarm farm, int instances) =>
         Task.WhenAll(Enumerable.Range(0, instances).Select(_ => farm.StartAsync()));
 
+    private static void DelayKeyRing(FaultyShare share, Func<Task> delay)
+    {
+        // The header, the length and the block are read before the key ring is used.
+        int reads = 0;
+        share.Before = (operation, _) => reads += operation == nameof(FaultyShare.Read) ? 1 : 0;
+        share.Delay = () => reads == 3 && ++reads > 0 ? delay() : null;
+    }
+
     private static async Task PlantAsync(TestCluster cluster, RestartFarm farm, Obstacle obstacle)
     {
         switch (obstacle)
@@ -212,13 +238,7 @@ internal sealed class DefaultSavingTests
                 break;
             case Obstacle.HangingKeyRing:
                 farm.Keys = new EphemeralDataProtectionProvider();
-                farm.Faults = static share =>
-                {
-                    // The header, the length and the block are read before the key ring is used.
-                    int reads = 0;
-                    share.Before = (operation, _) => reads += operation == nameof(FaultyShare.Read) ? 1 : 0;
-                    share.Delay = () => reads == 3 && ++reads > 0 ? new TaskCompletionSource().Task : null;
-                };
+                farm.Faults = static share => DelayKeyRing(share, static () => new TaskCompletionSource().Task);
                 break;
             case Obstacle.OtherKeyRing:
                 farm.Keys = new EphemeralDataProtectionProvider();

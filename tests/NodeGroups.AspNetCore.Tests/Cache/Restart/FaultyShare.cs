@@ -90,6 +90,11 @@ internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
 /// <summary>The platform of a host in virtual time, with another shared disk.</summary>
 internal sealed class PlatformWithShare(Platform host, ISharedDisk share) : Platform(host.Clock)
 {
+    /// <summary>Gets the share of a core that the process uses.</summary>
+    public double CpuShare { get; init; }
+
+    public override TimeSpan CpuTime => CpuShare * Clock.GetElapsedTime(ClockOrigin);
+
     public override PoolWatch? PoolWatch => host.PoolWatch;
 
     public override bool WatchesWorkers => host.WatchesWorkers;

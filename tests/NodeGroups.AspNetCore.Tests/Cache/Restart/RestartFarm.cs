@@ -42,6 +42,9 @@ internal sealed class RestartFarm(TestCluster cluster)
     /// <summary>Gets or sets what gives a new process its faults.</summary>
     public Action<FaultyShare>? Faults { get; set; }
 
+    /// <inheritdoc cref="PlatformWithShare.CpuShare"/>
+    public double CpuShare { get; set; }
+
     public Action<IServiceCollection>? Configure { get; set; }
 
     public static FaultyShare ShareOf(TestHost host) => (FaultyShare)host.Get<StartPlan>().Platform.SharedDisk;
@@ -98,7 +101,8 @@ internal sealed class RestartFarm(TestCluster cluster)
             .Select(static one => (StartPlan)one.ImplementationInstance!).Last();
         FaultyShare share = new(plan.Platform.SharedDisk);
         Faults?.Invoke(share);
-        builder.Services.RemoveAll<StartPlan>().AddSingleton(plan with { Platform = new PlatformWithShare(plan.Platform, share) });
+        PlatformWithShare platform = new(plan.Platform, share) { CpuShare = CpuShare };
+        builder.Services.RemoveAll<StartPlan>().AddSingleton(plan with { Platform = platform });
         return builder.Build();
     }
 }
