@@ -21,6 +21,6 @@ internal enum SaveOutcome
     /// <summary>An instance without a file still runs.</summary>
     PeerLacksOption,
 
-    /// <summary>An instance of another user has written the veto.</summary>
+    /// <summary>An instance that cannot rely on the files has written the veto.</summary>
     Vetoed,
 }

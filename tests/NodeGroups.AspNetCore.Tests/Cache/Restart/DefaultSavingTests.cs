@@ -76,6 +76,24 @@ internal sealed class DefaultSavingTests
         });
 
     [Test]
+    public Task Instance_should_not_save_if_locks_work_on_one_machine_only() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            RestartFarm farm = new(cluster) { KeepOnDiskFor = null, Faults = static share => share.HasLocalLocks = true };
+            TestHost first = await farm.StartWithEntriesAsync();
+            TestHost second = await farm.StartAsync();
+            cluster.Cut(first, second);
+            await cluster.DelayAsync(Seconds(90));
+
+            // The second instance has taken the file of the first for that of an ended process.
+            await cluster.StopAsync(second);
+            await Cache(first).RemoveAsync(Ticket);
+            await cluster.StopAsync(first);
+
+            await farm.ExpectAtStartAsync(basket: null);
+        });
+
+    [Test]
     public Task Key_ring_should_be_awaited_while_the_process_is_busy([Values] bool isBusy) =>
         TestCluster.RunAsync(1, isBusy, static async (cluster, isBusy) =>
         {
