@@ -45,8 +45,13 @@ internal sealed record Sickness(SicknessKind Kind, double Degree, double Respite
     public static Sickness Draw(Referee referee)
     {
         SicknessKind kind = referee.Choose(Enum.GetValues<SicknessKind>());
-        double longest = kind == SicknessKind.Starvation ? LongestStarvationSeconds : LongestSeconds;
-        double seconds = referee.DrawLogarithmic(0.03, longest);
+        double seconds = referee.DrawLogarithmic(0.03, LongestSeconds);
+        if (kind == SicknessKind.Starvation && referee.Random.Next(3) == 0)
+        {
+            // On the logarithmic scale, a starvation that outlasts every allowance would be too rare.
+            seconds = referee.Draw(LongestSeconds, LongestStarvationSeconds).TotalSeconds;
+        }
+
         return kind switch
         {
             SicknessKind.ThinUpload => new(kind, Math.Round(referee.DrawLogarithmic(200, 5_000_000))),
