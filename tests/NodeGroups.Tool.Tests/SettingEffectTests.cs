@@ -10,6 +10,7 @@ public sealed class SettingEffectTests
     [TestCase("Limits:Max", "20", "'Limits:Max': \"10\" -> \"20\"")]
     [TestCase("Limits:Admins", """["ann","bob"]""", "'Limits:Admins:2': \"eve\" -> nothing")]
     [TestCase("Limits:Admins", "[]", "'Limits:Admins:0': \"ann\" -> nothing")]
+    [TestCase(Listed, """[{"id":"B","enabled":true}]""", $"'{Listed}:1:id': \"B\" -> nothing")]
     [TestCase("Limits:Wait", "30", "\"00:00:10\" -> \"30\", which means 30 days")]
     [TestCase("Limits:Max", "null", "\"10\" -> nothing, which means 0")]
     [TestCase("Limits:Sub:Port", "\"44x\"", "which means nothing, because it is not a valid Int32")]
@@ -38,15 +39,13 @@ public sealed class SettingEffectTests
     [TestCase("Limits:Admins", "\"ann,bob\"", "expect an array or an object at 'Limits:Admins'")]
     [TestCase("Limits:Sub:Fixed", "5", "The change to 'Limits:Sub:Fixed' is overridden")]
     [TestCase("Limits:Sub", "null", "The change to 'Limits:Sub:Fixed' is overridden")]
-    [TestCase(Listed, """[{"id":"B","enabled":true}]""", $"also contains '{Listed}:1:enabled', '{Listed}:1:id'.", 2)]
-    public async Task Write_that_misses_its_aim_should_be_warned_of(
-        string key, string json, string warning, int warnings = 1)
+    public async Task Write_that_misses_its_aim_should_be_warned_of(string key, string json, string warning)
     {
         await using SharingShop shop = await SharingShop.StartAsync();
 
         ToolRun run = await shop.SetAsync(key, json);
 
-        Assert.That(run.Lines, Has.Exactly(warnings).StartsWith("Warning: "));
+        Assert.That(run.Lines, Has.Exactly(1).StartsWith("Warning: "));
         Assert.That(run.Lines[^1], Does.Contain(warning));
         Assert.That(run.ExitCode, Is.Zero);
     }
@@ -73,10 +72,12 @@ public sealed class SettingEffectTests
     {
         await using SharingShop shop = await SharingShop.StartAsync(mergesById: true);
 
-        ToolRun merged = await shop.SetAsync(Listed, """[{"id":"B","enabled":true}]""");
+        ToolRun merged = await shop.SetAsync($"{Listed}:B", """{"id":"B","enabled":true}""");
+        ToolRun shortened = await shop.SetAsync(Listed, """[{"id":"B","enabled":true}]""");
         ToolRun emptied = await shop.SetAsync(Listed, "[]");
 
         Assert.That(merged.Output, Does.Not.Contain("Warning"));
+        Assert.That(shortened.Output, Does.Contain("does not remove the flags of other configuration sources"));
         Assert.That(emptied.Output, Does.Contain("does not remove the flags of other configuration sources"));
     }
 

@@ -55,8 +55,8 @@ internal static class FlagCompletion
         }
     }
 
-    /// <summary>Returns whether a scalar at this path would have to remove another source's flags, which is impossible
-    /// with custom merging.</summary>
+    /// <summary>Returns whether a scalar or an array at this path would have to remove another source's flags, which
+    /// is impossible with custom merging.</summary>
     public static bool WouldRemoveFlags(string path) => SettingPath.IsWithin(NamedFlagsPath, path)
         || SettingPath.IsWithin(ListedFlagsPath, path)
         || SettingPath.Comparer.Equals(ConfigurationPath.GetParentPath(path), ListedFlagsPath);

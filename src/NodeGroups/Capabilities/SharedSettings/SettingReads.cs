@@ -10,7 +10,7 @@ internal sealed class SettingReads
     /// <summary>Gets the paths whose children were listed.</summary>
     public HashSet<string> Sections { get; } = new(SettingPath.Comparer);
 
-    /// <summary>Gets or sets the flags that were read, as completed by <see cref="FlagCompletion"/>; null if the
-    /// reader does not merge the sources itself.</summary>
-    public IReadOnlyDictionary<string, string?>? WholeFlags { get; set; }
+    /// <summary>Gets or sets whether the reader merges the flags of all sources itself. See
+    /// <see cref="FlagCompletion"/>.</summary>
+    public bool MergesById { get; set; }
 }

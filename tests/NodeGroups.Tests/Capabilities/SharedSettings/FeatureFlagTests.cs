@@ -132,17 +132,33 @@ internal sealed class FeatureFlagTests
     }
 
     [Test]
-    public async Task Shorter_array_should_keep_the_further_filters_of_a_file()
+    public async Task Shorter_array_should_remove_the_further_filters_of_a_file([Values] bool mergesById)
     {
         const string Never = """{ "Name": "Percentage", "Parameters": { "Value": 0 } }""";
-        await using SharedApplication application =
-            Create($$"""{ "FeatureManagement": { "Beta": { "EnabledFor": [{{Never}}, { "Name": "AlwaysOn" }] } } }""");
+        await using SharedApplication application = Create(
+            $$"""{ "FeatureManagement": { "Beta": { "EnabledFor": [{{Never}}, { "Name": "AlwaysOn" }] } } }""",
+            mergesById);
 
-        await application.StartAsync(("FeatureManagement:Beta:EnabledFor", $"[{Never}]"));
-        Assert.That(await IsBetaAsync(application), Is.True);
-
-        await application.SetAsync("FeatureManagement:Beta:EnabledFor", $"[{Never}, {Never}]");
+        await application.StartAsync(("FeatureManagement:Beta", ForNone));
         Assert.That(await IsBetaAsync(application), Is.False);
+
+        await application.SetAsync("FeatureManagement:Beta", null);
+        Assert.That(await IsBetaAsync(application), Is.True);
+    }
+
+    [Test]
+    public async Task Flag_in_a_shared_list_should_not_get_the_conditions_at_its_index([Values] bool mergesById)
+    {
+        const string File = """
+            { "feature_management": { "feature_flags": [{ "id": "Beta", "enabled": true,
+              "conditions": { "client_filters": [{ "name": "Percentage", "parameters": { "Value": 0 } }] } }] } }
+            """;
+        await using SharedApplication application = Create(File, mergesById);
+        application.Builder.AddSharedConfiguration("feature_management");
+
+        await application.StartAsync(("feature_management:feature_flags", """[{ "id": "Beta", "enabled": true }]"""));
+
+        Assert.That(await IsBetaAsync(application), Is.True);
     }
 
     private static SharedApplication Create(string file, bool mergesById = false)

@@ -74,17 +74,13 @@ internal sealed class EditedFiles
     private void DeleteReplaced(string path, JsonNode? value)
     {
         Delete(line => IsWithin(path, line));
-        switch (value)
+        if (value is JsonObject properties)
         {
-            case JsonObject properties:
-                properties.ToList().ForEach(property => DeleteReplaced($"{path}:{property.Key}", property.Value));
-                break;
-            case JsonArray items when items.Any(item => item is JsonObject):
-                items.Index().ToList().ForEach(item => DeleteReplaced($"{path}:{item.Index}", item.Item));
-                break;
-            default:
-                Delete(line => IsWithin(line, path));
-                break;
+            properties.ToList().ForEach(property => DeleteReplaced($"{path}:{property.Key}", property.Value));
+        }
+        else
+        {
+            Delete(line => IsWithin(line, path));
         }
     }
 

@@ -9,11 +9,10 @@ namespace NodeGroups.Tests;
 /// <list type="number">
 /// <item>A value that breaks options or flags is left out, so that a slip stops no instance. The control holds it
 /// back.</item>
-/// <item>An array of objects merges by index, because stored values rely on it. The control edits item by item.</item>
 /// <item>A hidden setting of a file is bound as null, because one source cannot delete another's key. So the options
 /// have defaults only for what no file has.</item>
-/// <item>With merging by id, null or [] removes no flag of a file, because the library reads each source alone. The
-/// generator writes neither there.</item>
+/// <item>With merging by id, null or a list removes no flag of a file, because the library reads each source alone.
+/// The generator writes neither null nor [] there.</item>
 /// </list>
 /// </remarks>
 [Category(TwinRuns.Category)]
