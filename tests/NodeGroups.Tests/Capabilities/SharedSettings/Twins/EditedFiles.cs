@@ -30,6 +30,20 @@ internal sealed class EditedFiles
         }
     }
 
+    /// <summary>Deletes each item of the list of flags whose ID was also written as a name.</summary>
+    public void DeleteFlagsReplacedByName()
+    {
+        foreach (string item in _files.SelectMany(file => file.Keys).Select(FindFlag).OfType<string>().ToArray())
+        {
+            string? id = _files.FindLast(file => file.ContainsKey($"{item}:id"))?[$"{item}:id"];
+            string named = $"feature_management:feature_flags:{id}";
+            if (Last.ContainsKey($"{named}:id") && !IsWithin(item, named))
+            {
+                Delete(line => IsWithin(line, item));
+            }
+        }
+    }
+
     /// <summary>Edits flags as one must if files merge by id: the last file gets each edited flag whole, and the lists
     /// of the others stay as they were, because an index means another flag there.</summary>
     public void AdaptToMergingById(IEnumerable<string> unedited)

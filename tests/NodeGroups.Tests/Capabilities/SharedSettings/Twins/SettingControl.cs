@@ -54,6 +54,7 @@ internal sealed class SettingControl(string[] files, bool mergesById)
             edited.Edit(_writes[index]);
         }
 
+        edited.DeleteFlagsReplacedByName();
         string[] contents = edited.ToJson();
         if (mergesById)
         {
