@@ -23,7 +23,7 @@ public static class NodeGroupsTelemetry
 
     /// <summary>The number of members that this node considers
     /// <see href="../docs/reference/membership.md#slow-members">slow</see>, tagged by the member's name. While no
-    /// member is slow, the value is 0 and the tag is empty.</summary>
+    /// member is slow, a series with an empty tag has the value 0.</summary>
     /// <remarks>A gauge, tagged by <see cref="MemberTag"/>.</remarks>
     public const string MembersSlow = "nodegroups.members.slow";
 
