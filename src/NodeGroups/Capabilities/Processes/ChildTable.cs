@@ -125,7 +125,7 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
     /// <summary>Kills all children.</summary>
     public void Abort()
     {
-        _ = _ending.CancelAsync();
+        Background.Cancel(_ending);
         foreach (NodeProcess child in Children)
         {
             child.Kill();
@@ -186,7 +186,7 @@ internal sealed class ChildTable(NodeContext node) : IDisposable
         }
     }
 
-    private static void CancelElsewhere(object? source) => _ = ((CancellationTokenSource)source!).CancelAsync();
+    private static void CancelElsewhere(object? source) => Background.Cancel((CancellationTokenSource)source!);
 
     /// <summary>Kills a child because another child of the same request failed. At shutdown, <see cref="EndAsync"/>
     /// stops it instead.</summary>

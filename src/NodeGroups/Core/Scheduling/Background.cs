@@ -32,14 +32,8 @@ internal static class Background
     /// application code cannot block the caller or throw into it.</summary>
     public static void Cancel(CancellationTokenSource source)
     {
-        try
-        {
-            _ = source.CancelAsync();
-        }
-        catch (ObjectDisposedException)
-        {
-            // The work has already ended.
-        }
+        // A disposed source returns a faulted task, which would raise TaskScheduler.UnobservedTaskException.
+        _ = source.CancelAsync().Exception;
     }
 
     /// <summary>Cancels a source whose token the application has, and reports the exceptions of its callbacks, which

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using NodeGroups.Protocol;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests;
 
@@ -115,6 +116,18 @@ internal sealed class HandlerFaultTests
             Assert.That(Interlocked.Read(ref failed), Is.EqualTo(rumors));
             Assert.That(unobserved.Collect(), Is.Empty);
         }
+    }
+
+    [Test]
+    public void Cancelling_work_that_has_ended_should_leave_no_unobserved_error()
+    {
+        using UnobservedErrors unobserved = new();
+        CancellationTokenSource ended = new();
+        ended.Dispose();
+
+        Background.Cancel(ended);
+
+        Assert.That(unobserved.Collect(), Is.Empty);
     }
 
     /// <summary>Records unobserved errors of tasks.</summary>
