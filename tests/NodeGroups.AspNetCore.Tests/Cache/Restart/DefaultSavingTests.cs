@@ -112,6 +112,36 @@ internal sealed class DefaultSavingTests
         });
 
     [Test]
+    public Task Shutdown_next_to_a_lost_instance_should_be_as_fast_as_without_saving(
+        [Values] bool isFrozen, [Values(1, 60)] int secondsSinceLoss) =>
+        TestCluster.RunAsync(1, (int[])[isFrozen ? 1 : 0, secondsSinceLoss], static async (cluster, arguments) =>
+        {
+            TimeSpan withoutSaving = await StopAsync(TimeSpan.Zero);
+            Assert.That(await StopAsync(null), Is.LessThan(withoutSaving + Seconds(0.5)));
+
+            async Task<TimeSpan> StopAsync(TimeSpan? option)
+            {
+                RestartFarm farm = new(cluster) { KeepOnDiskFor = option };
+                (TestHost last, TestHost lost) = (await farm.StartWithEntriesAsync(), await farm.StartAsync());
+                if (arguments[0] == 1)
+                {
+                    cluster.Pause(lost, Seconds(600));
+                }
+                else
+                {
+                    cluster.Kill(lost);
+                }
+
+                await cluster.DelayAsync(Seconds(arguments[1]));
+                TimeSpan start = cluster.Elapsed;
+                await cluster.StopAsync(last);
+                TimeSpan took = cluster.Elapsed - start;
+                cluster.Kill(lost);
+                return took;
+            }
+        });
+
+    [Test]
     public Task Instance_should_not_save_while_one_of_another_user_is_unreachable() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
