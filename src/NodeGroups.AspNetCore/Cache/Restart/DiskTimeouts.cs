@@ -62,9 +62,9 @@ internal sealed class DiskTimeouts(Platform platform, RestartDiagnostics diagnos
     /// <param name="use">Uses the key ring.</param>
     /// <param name="timeout">The longest wait of a busy process.</param>
     /// <exception cref="TimeoutException">The key ring takes longer.</exception>
-    public async Task<byte[]> UseKeyRingBrieflyAsync(Func<byte[]> use, TimeSpan timeout)
+    public async Task<T> UseKeyRingBrieflyAsync<T>(Func<T> use, TimeSpan timeout)
     {
-        Task<byte[]> attempt = _disk.RunAsync(use);
+        Task<T> attempt = _disk.RunAsync(use);
         Task ended = ObserveAsync(attempt);
         long since = platform.Clock.GetTimestamp();
         TimeSpan step = DefaultSaving.KeyRingTimeout / 3;

@@ -18,6 +18,9 @@ internal enum SaveOutcome
     /// <summary>This instance has started without the folder's lock, so it must not save.</summary>
     StartedWithoutLock,
 
+    /// <summary>There were no entries to save.</summary>
+    Empty,
+
     /// <summary>An instance without a file still runs.</summary>
     PeerLacksOption,
 

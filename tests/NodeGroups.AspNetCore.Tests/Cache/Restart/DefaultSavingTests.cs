@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -139,6 +140,52 @@ internal sealed class DefaultSavingTests
                 cluster.Kill(lost);
                 return took;
             }
+        });
+
+    [Test]
+    public Task Empty_cache_should_not_use_the_key_ring() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        KeyStore store = new() { IsDown = true };
+        RestartFarm farm = new(cluster) { KeepOnDiskFor = null, Keys = store.CreateProvider() };
+
+        await cluster.StopAsync(await farm.StartAsync());
+        await farm.StartAsync();
+
+        Assert.That(store.Reads, Is.Zero);
+        Assert.That((await farm.TakeLogAsync()).Where(static line => line.StartsWith("#195", StringComparison.Ordinal)), Is.Empty);
+    });
+
+    [Test]
+    public Task Failing_key_ring_should_not_make_the_next_instance_wait_for_a_save() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            RestartFarm farm = new(cluster) { KeepOnDiskFor = null, Keys = new KeyStore { IsDown = true }.CreateProvider() };
+            TestHost host = await farm.StartWithEntriesAsync();
+            List<string> written = [];
+            ShareOf(host).Before = (_, path) => written.Add(Path.GetFileName(path));
+
+            await cluster.StopAsync(host);
+
+            Assert.That(written, Has.None.EqualTo("saved"));
+            Assert.That(await farm.TakeLogAsync(), Has.One.StartsWith(NotSaved));
+        });
+
+    /// <summary>Data Protection loads the key ring under a lock, so its own startup would queue behind that
+    /// load.</summary>
+    [Test]
+    public Task Failing_store_should_be_found_without_loading_the_key_ring() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            KeyStore store = new();
+            RestartFarm farm = new(cluster) { KeepOnDiskFor = null, Keys = store.CreateProvider() };
+            await cluster.StopAsync(await farm.StartWithEntriesAsync());
+            (farm.Keys, store.Reads) = (store.CreateProvider(), 0);
+            using ServiceProvider failing = new KeyStore { IsDown = true }.CreateServices();
+            farm.Configure = services => services.AddSingleton(failing.GetRequiredService<IKeyManager>());
+
+            await farm.ExpectAtStartAsync(basket: null);
+
+            Assert.That(store.Reads, Is.Zero);
         });
 
     [Test]
