@@ -44,13 +44,13 @@ public static class NodeGroupsHybridCacheBuilderExtensions
         SiblingCaches siblings = new();
         if (cache.ServiceKey == KeyedService.AnyKey)
         {
-            services[place] = new Connected(cache, (provider, key) => Wrap(cache, provider, key, siblings));
+            services[place] = new Connected(cache, (provider, key) => Wrap(services, cache, provider, key, siblings));
             return;
         }
 
         // The wrapper has its own registration, because a decorator may replace the cache's registration.
         services.AddKeyedSingleton(
-            cache, (provider, _) => new Wrapper(() => Wrap(cache, provider, cache.ServiceKey, siblings)));
+            cache, (provider, _) => new Wrapper(() => Wrap(services, cache, provider, cache.ServiceKey, siblings)));
         Connected connected = new(cache, (provider, _) => provider.GetRequiredKeyedService<Wrapper>(cache).Value);
         services[place] = connected;
         services.AddSingleton<IHostedService>(provider => new CacheLifetime(() =>
@@ -67,11 +67,17 @@ public static class NodeGroupsHybridCacheBuilderExtensions
         }));
     }
 
-    private static ClusterHybridCache Wrap(ServiceDescriptor cache, IServiceProvider provider, object? key, SiblingCaches siblings)
+    private static ClusterHybridCache Wrap(
+        IServiceCollection services,
+        ServiceDescriptor cache,
+        IServiceProvider provider,
+        object? key,
+        SiblingCaches siblings)
     {
         string name = key is null ? nameof(HybridCache) : $"{nameof(HybridCache)}:{key}";
         CacheContext context = CacheContext.Create(provider, name, Line);
-        ClusterHybridCache wrapper = ContextOverload.CreateCache(new InnerCache(cache, provider, key, context), name, context);
+        InnerCache inner = new(cache, provider, key, context, BlazorCircuits.AreRegistered(services));
+        ClusterHybridCache wrapper = ContextOverload.CreateCache(inner, name, context);
         wrapper.Join(siblings);
         return wrapper;
     }

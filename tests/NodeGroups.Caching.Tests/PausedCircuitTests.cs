@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Components.Server;
+using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.Extensions.Caching.Distributed;
 using Microsoft.Extensions.Caching.Hybrid;
 using Microsoft.Extensions.Configuration;
@@ -24,7 +25,7 @@ internal sealed class PausedCircuitTests
     public Task Circuit_should_resume_after_a_crash_of_another_instance() =>
         TestCluster.RunAsync(seed: 1, static async cluster =>
         {
-            TestHost host = await cluster.StartAsync("a", static one => one.Services.AddCache(Framework.Hybrid));
+            TestHost host = await cluster.StartAsync("a", static one => AddCache(one.Services, Setup.Plain));
             TestHost other = await cluster.StartAsync("b", static one => one.Services.AddCache(Framework.Hybrid));
             HybridCache cache = host.Get<HybridCache>();
             using CircuitStore circuits = new(cache);
@@ -66,9 +67,23 @@ internal sealed class PausedCircuitTests
         Assert.That(await circuits.ResumeAsync("bob"), Is.False, "the application's own removal applies");
     }
 
+    [Test]
+    public void Blazor_should_be_recognized_by_its_services()
+    {
+        ServiceCollection services = new();
+        services.AddRazorComponents();
+        bool withoutCircuits = BlazorCircuits.AreRegistered(services);
+        services.AddRazorComponents().AddInteractiveServerComponents();
+
+        Assert.That((withoutCircuits, BlazorCircuits.AreRegistered(services)), Is.EqualTo((false, true)));
+    }
+
     private static void AddCache(IServiceCollection services, Setup setup)
     {
         IHybridCacheBuilder builder = services.AddHybridCache();
+
+        // One of Blazor's services stands for all. Its real registration would need a web host.
+        services.AddSingleton<CircuitHandler, IdleHandler>();
         if (setup == Setup.L2Cache)
         {
             services.AddSingleton<IDistributedCache>(new SecondLevel());
@@ -84,6 +99,8 @@ internal sealed class PausedCircuitTests
             PassingCache.Decorate(services, movesRegistration: false);
         }
     }
+
+    private sealed class IdleHandler : CircuitHandler;
 
     /// <summary>Calls Blazor's own store of paused circuits, whose types are internal.</summary>
     private sealed class CircuitStore(HybridCache cache) : IDisposable
