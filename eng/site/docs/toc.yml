@@ -32,6 +32,7 @@
 - href: services.md
 - href: processes.md
 - href: strategies.md
+- href: simulator.md
 - href: transports.md
 - href: large-clusters.md
 - name: Reference
@@ -61,5 +62,4 @@
 - href: internals/flow-control.md
 - href: internals/repair.md
 - href: internals/wire-format.md
-- href: internals/simulator.md
 - href: internals/measurements.md

@@ -6,9 +6,9 @@ namespace NodeGroups;
 
 /// <summary>The name of a group. Two names are reserved: <c>all</c> for all nodes, and <c>local</c> for this node
 /// alone.</summary>
-/// <remarks>Names follow <see cref="NameRules"/>. The default value is not a name, and methods do not accept it. The
-/// name <c>nodegroups.draining</c>, and names that start with <c>nodegroups.flag.</c>, are reserved for internal
-/// use.</remarks>
+/// <remarks>Names follow the <see href="../docs/reference/limits.md#names">rules for names</see>. The default value is
+/// not a name, and methods do not accept it. The name <c>nodegroups.draining</c>, and names that start with
+/// <c>nodegroups.flag.</c>, are reserved for internal use.</remarks>
 [JsonConverter(typeof(GroupNameJsonConverter))]
 [TypeConverter(typeof(GroupNameConverter))]
 public readonly record struct GroupName : IComparable<GroupName>
@@ -16,7 +16,8 @@ public readonly record struct GroupName : IComparable<GroupName>
     private readonly string? _value;
 
     /// <summary>Creates a group name.</summary>
-    /// <param name="value">The name, which must follow <see cref="NameRules"/>.</param>
+    /// <param name="value">The name, which must follow the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <exception cref="ArgumentException"><paramref name="value"/> is null or not a valid name.</exception>
     public GroupName(string value)
     {
@@ -46,12 +47,14 @@ public readonly record struct GroupName : IComparable<GroupName>
     public bool IsReserved => this == All || this == Local;
 
     /// <summary>Converts a string to a group name.</summary>
-    /// <param name="value">The name, which must follow <see cref="NameRules"/>.</param>
+    /// <param name="value">The name, which must follow the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <exception cref="ArgumentException"><paramref name="value"/> is null or not a valid name.</exception>
     public static implicit operator GroupName(string value) => new(value);
 
     /// <summary>Converts a string to a group name, like the implicit conversion.</summary>
-    /// <param name="value">The name, which must follow <see cref="NameRules"/>.</param>
+    /// <param name="value">The name, which must follow the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <returns>The name.</returns>
     /// <exception cref="ArgumentException"><paramref name="value"/> is null or not a valid name.</exception>
     public static GroupName FromString(string value) => new(value);

@@ -49,7 +49,8 @@ public sealed class SimulatedGroup
     public Action<ReceivedRumor>? OnRumor { get; set; }
 
     /// <summary>Publishes a rumor.</summary>
-    /// <param name="topic">The topic; see <see cref="NameRules"/>.</param>
+    /// <param name="topic">The topic; see the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="payload">The bytes; must not change afterwards.</param>
     /// <returns>The rumor's ID. It has the default value if the node does not know the group, or if the publication
     /// waits for memory, a slow member or (with <see cref="SimulationOptions.UseRuns"/>) acknowledgements.</returns>
@@ -58,7 +59,8 @@ public sealed class SimulatedGroup
 
     /// <summary>Publishes a rumor, and invokes a callback when the publication completes.</summary>
     /// <inheritdoc cref="Gossip(string, ReadOnlyMemory{byte})" path="/*[self::returns or self::exception]"/>
-    /// <param name="topic">The topic; see <see cref="NameRules"/>.</param>
+    /// <param name="topic">The topic; see the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="payload">The bytes; must not change afterwards.</param>
     /// <param name="onPublished">Called with the rumor's ID when a real node's <c>GossipAsync</c> would complete, or
     /// with the default value if the rumor is refused. It is not called if the node crashes first. Null for
@@ -71,7 +73,8 @@ public sealed class SimulatedGroup
 
     /// <summary>Publishes a text as UTF-8.</summary>
     /// <inheritdoc cref="Gossip(string, ReadOnlyMemory{byte})" path="/*[self::returns or self::exception]"/>
-    /// <param name="topic">The topic; see <see cref="NameRules"/>.</param>
+    /// <param name="topic">The topic; see the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="text">The text.</param>
     public RumorId Gossip(string topic, string text) => Gossip(topic, Encoding.UTF8.GetBytes(text));
 

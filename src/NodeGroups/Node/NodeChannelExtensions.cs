@@ -11,7 +11,8 @@ public static class NodeChannelExtensions
     /// which must open a channel with the same name.</summary>
     /// <param name="node">The node. If it comes from dependency injection, this method waits until it has
     /// started.</param>
-    /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>
+    /// <param name="name">The channel's name. See the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="receiver">Receives the messages of the other members.</param>
     /// <param name="cancellationToken">Cancels the call and closes the channel.</param>
     /// <returns>The open channel. Every member in view that responded within three seconds knows that this node has
@@ -29,7 +30,8 @@ public static class NodeChannelExtensions
     /// individual members, which must open a channel with the same name.</summary>
     /// <param name="node">The node. If it comes from dependency injection, this method waits until it has
     /// started.</param>
-    /// <param name="name">The channel's name. See <see cref="NameRules"/>.</param>
+    /// <param name="name">The channel's name. See the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="receiver">Receives the messages of the other members.</param>
     /// <param name="options">The options that control how this node sends messages on the channel.</param>
     /// <param name="cancellationToken">Cancels the call and closes the channel.</param>

@@ -181,7 +181,7 @@ public static class GossipStrategies
 
     /// <summary>Creates a custom strategy.</summary>
     /// <param name="name">The name by which nodes identify the strategy. It must follow
-    /// <see cref="Protocol.NameRules"/>.</param>
+    /// the <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="create">A callback that creates an instance of the strategy. It is called once for each group on
     /// each node.</param>
     /// <returns>The strategy.</returns>

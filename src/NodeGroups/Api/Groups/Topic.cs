@@ -12,7 +12,7 @@ public static class Topic
     /// <summary>Creates a topic with source-generated JSON metadata, for trimmed and Native AOT applications.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
     /// <param name="name">The name on the wire, for example <c>orders.price-changes</c>. See
-    /// <see cref="NameRules"/>.</param>
+    /// the <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="message">The JSON metadata of the message's type.</param>
     /// <returns>The topic.</returns>
     /// <exception cref="ArgumentException"><paramref name="name"/> is not valid.</exception>
@@ -22,7 +22,8 @@ public static class Topic
     /// <summary>Creates a topic whose source-generated JSON metadata is loaded on first use, which shortens
     /// startup.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
-    /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
+    /// <param name="name">The name on the wire. See the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="message">Returns the JSON metadata of the message's type. It is called once.</param>
     /// <returns>The topic.</returns>
     /// <exception cref="ArgumentNullException">An argument is null.</exception>
@@ -31,7 +32,8 @@ public static class Topic
         new(name, new JsonFormat<T>(message));
 
     /// <summary>Creates a topic for raw bytes, such as files and images.</summary>
-    /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
+    /// <param name="name">The name on the wire. See the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <returns>The topic.</returns>
     /// <remarks>A message can have up to <see cref="GossipSettings.PayloadBytesLimit"/> bytes, 64 MiB by default.
     /// Publishing copies the bytes. Subscribers must not modify the bytes that they receive.</remarks>
@@ -41,7 +43,8 @@ public static class Topic
     /// <summary>Creates a topic with JSON metadata found by reflection. This overload does not support trimming or
     /// Native AOT.</summary>
     /// <typeparam name="T">The message's type.</typeparam>
-    /// <param name="name">The name on the wire. See <see cref="NameRules"/>.</param>
+    /// <param name="name">The name on the wire. See the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="options">The JSON options. If null, the library's defaults apply.</param>
     /// <returns>The topic.</returns>
     /// <remarks>See <see cref="RpcMethod.Create{TRequest, TReply}(string, JsonSerializerOptions)"/> for the members

@@ -144,7 +144,8 @@ public interface INode : IAsyncDisposable
         IReadOnlyList<NodeProcessOptions> options, CancellationToken cancellationToken = default);
 
     /// <summary>Sets or removes a tag of this node, which all nodes see in <see cref="Member.Tags"/>.</summary>
-    /// <param name="name">The tag's name. See <see cref="NameRules"/>.</param>
+    /// <param name="name">The tag's name. See the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="value">The value; null to remove the tag.</param>
     /// <remarks>All views, including this node's, change shortly afterwards. A node announces its tags at most once per
     /// second, so members may see only the last of several changes.</remarks>

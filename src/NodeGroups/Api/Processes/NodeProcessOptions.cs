@@ -11,7 +11,7 @@ public sealed record NodeProcessOptions
     /// <summary>Gets the child's name. If not set, the child gets its parent's name with a number, such as
     /// <c>alpha-1</c>.</summary>
     /// <value>Null by default: the parent's name with a number, such as <c>alpha-1</c>. See
-    /// <see cref="Protocol.NameRules"/>.</value>
+    /// the <see href="../docs/reference/limits.md#names">rules for names</see>.</value>
     public string? Name { get; init; }
 
     /// <summary>Gets the address on which the child listens. If not set, the child uses its parent's host and any free

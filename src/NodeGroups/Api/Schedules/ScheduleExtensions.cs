@@ -72,7 +72,8 @@ public static class ScheduleExtensions
     /// <param name="key">The <see cref="ScheduleOptions.Key"/> with which the schedule was created.</param>
     /// <param name="cancellationToken">Cancels waiting. The members still cancel the schedule.</param>
     /// <returns>For each member, whether the schedule ran there, or an error.</returns>
-    /// <exception cref="ArgumentException">The key is not a valid name; see <see cref="NameRules"/>.</exception>
+    /// <exception cref="ArgumentException">The key is not a valid name; see the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</exception>
     /// <exception cref="UnknownGroupException">This node no longer knows the group.</exception>
     public static ValueTask<GroupReply<bool>> CancelScheduleAsync(this IGroup group, string key, CancellationToken cancellationToken = default)
     {

@@ -31,7 +31,7 @@ public sealed record ScheduleOptions
     /// this key exists, that schedule keeps its timing. If the method, topic, value, interval or timeout differs, the
     /// new schedule replaces the existing schedule.</summary>
     /// <value>Null by default: equal schedules of different nodes share their runs, and any other call adds a schedule.
-    /// For valid keys, see <see cref="NameRules"/>.</value>
+    /// For valid keys, see the <see href="../docs/reference/limits.md#names">rules for names</see>.</value>
     public string? Key { get; init; }
 
     /// <summary>Returns whether the times pass <see cref="Validate"/>.</summary>

@@ -15,7 +15,8 @@ public interface IServiceCatalogue
 
     /// <summary>Offers a service on this node. If a group has already activated the service, it starts
     /// immediately.</summary>
-    /// <param name="service">The service's name. See <see cref="Protocol.NameRules"/>.</param>
+    /// <param name="service">The service's name. See the
+    /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="factory">Sets up the service. It is called once for each group.</param>
     /// <returns>The offer. Dispose it to withdraw the service. The service keeps running in groups where it is already
     /// active.</returns>
