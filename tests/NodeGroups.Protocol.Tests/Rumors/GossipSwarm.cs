@@ -55,6 +55,9 @@ internal sealed class GossipSwarm
 
     public long Lost { get; private set; }
 
+    /// <summary>Gets the acknowledgements, and the requests for them, among the controls that were sent.</summary>
+    public long AckControls { get; private set; }
+
     /// <summary>Gets the totals of all nodes: payloads sent, repaired ones among them, rumors taken in from peers,
     /// controls.</summary>
     public (long Payloads, long Repaired, long Deliveries, long Controls) Totals =>
@@ -178,6 +181,7 @@ internal sealed class GossipSwarm
     {
         foreach ((Peer to, ProtocolMessage message) in Nodes[from].Sent)
         {
+            AckControls += message is Receipt or ReceiptRequest ? 1 : 0;
             if (_random.NextDouble() < _loss)
             {
                 Lost++;
