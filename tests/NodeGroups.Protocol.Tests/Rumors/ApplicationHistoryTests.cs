@@ -63,8 +63,9 @@ public sealed class ApplicationHistoryTests
         probe.Receive(1, Ages(age), seconds: 6);
         probe.Receive(1, GossipProbe.Rumor(1, 1) with { Kind = RumorKind.LargeMessage, Payload = description }, seconds: 6);
 
-        probe.Engine.Advance(GossipProbe.At(37));
+        probe.RunWithoutHolders(6, 7);
 
+        Assert.That(probe.Counters.TransfersDropped, Is.EqualTo(1));
         return probe.Losses.Count;
     }
 

@@ -212,6 +212,14 @@ public sealed class GossipEngineTests
     {
         GossipProbe probe = new(0);
         probe.SetView(Push3, Nodes(3));
+
+        // A first batch of requests has at most as many rumors as the node retains, so make room for a wrong request.
+        for (int i = 0; i < 8; i++)
+        {
+            probe.PublishAndAcknowledge();
+        }
+
+        probe.Sent.Clear();
         probe.Receive(1, new GossipDigest("g", true, [new DigestEntry(GossipProbe.IdOf(2), 5, 6, [0b10])]));
         Assert.That(probe.SentOf<GossipPull>(), Is.Empty, "they may be on their way");
         probe.Engine.Advance(GossipProbe.At(0.0051));

@@ -113,6 +113,21 @@ internal sealed class GossipProbe : IEffects, IMembership
         return Names[^1].Id;
     }
 
+    /// <summary>Publishes a rumor. The members reply at once if it makes the node request acknowledgements.</summary>
+    public void PublishAndAcknowledge(double seconds = 0, int bytes = 3)
+    {
+        (int skipped, int published) = (Sent.Count, Names.Count);
+        Publish(seconds, bytes);
+        Assert.That(Names, Has.Count.EqualTo(published + 1), "the publication waits");
+        foreach ((Peer to, ProtocolMessage message) in Sent[skipped..])
+        {
+            if (message is ReceiptRequest request)
+            {
+                Engine.Receive(to, new Receipt(request.Group, request.Last), At(seconds));
+            }
+        }
+    }
+
     public void Receive(int from, GossipEnvelope message, double seconds = 0) =>
         Engine.Receive(PeerOf(from), message, At(seconds));
 
@@ -126,6 +141,19 @@ internal sealed class GossipProbe : IEffects, IMembership
             {
                 Engine.Receive(to, new GossipChunkDigest(query.Group, query.Origin, query.Sequence, []), At(seconds));
             }
+        }
+    }
+
+    /// <summary>Lets time pass, while the members reply to each request for chunks that they have none.</summary>
+    public void RunWithoutHolders(double from, double until)
+    {
+        int answered = 0;
+        for (double seconds = from; seconds <= until; seconds += 0.05)
+        {
+            Engine.Advance(At(seconds));
+            int sent = Sent.Count;
+            ReplyToQueries(answered, seconds);
+            answered = sent;
         }
     }
 

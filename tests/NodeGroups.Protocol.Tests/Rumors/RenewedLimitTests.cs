@@ -15,7 +15,7 @@ public sealed class RenewedLimitTests
         GossipProbe probe = Start();
         for (int i = 0; i < Count; i++)
         {
-            probe.Publish(0, 60_000);
+            probe.PublishAndAcknowledge(0, 60_000);
         }
 
         HashSet<ulong> sent = [];

@@ -49,6 +49,9 @@ internal sealed class RetentionBudgetTests
         Publish(count: 3);
         pump.IsCut = static (_, _) => true;
         Publish(count: 297);
+
+        // After 0.7 s, the send window allows a stalled member the whole budget. Only the share can stop the publisher.
+        pump.Run(TimeSpan.FromSeconds(0.4));
         Assert.That(pump.Machines[0].Counters.RumorsPublished, Is.InRange(35, 42));
 
         pump.IsCut = static (_, _) => false;

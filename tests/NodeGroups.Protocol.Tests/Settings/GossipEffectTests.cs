@@ -152,12 +152,17 @@ public sealed class GossipEffectTests
         Assert.That(probe.SentOf<GossipChunkPull>().Sum(pull => pull.Chunks.Count), Is.EqualTo(chunks));
     }
 
-    [TestCase(5, 4, 0)]
-    [TestCase(5, 8, 1)]
-    [TestCase(50, 45, 0)]
-    public void Payload_without_progress_should_be_lost_after_the_stall_timeout(int timeout, int seconds, int lost)
+    /// <remarks>The node waits ten times as long while the origin is reachable.</remarks>
+    [TestCase(false, 5, 4, 0)]
+    [TestCase(false, 5, 8, 1)]
+    [TestCase(false, 50, 45, 0)]
+    [TestCase(true, 5, 49, 0)]
+    [TestCase(true, 5, 53, 1)]
+    public void Payload_without_progress_should_be_lost_after_the_stall_timeout(
+        bool originStays, int timeout, int seconds, int lost)
     {
         GossipProbe probe = Announce(new() { StallTimeout = TimeSpan.FromSeconds(timeout) });
+        probe.SetView(Push, originStays ? [0, 1, 2] : [0, 2]);
 
         probe.Run(seconds);
 

@@ -53,8 +53,8 @@ public sealed class PlumtreeLinkTests
         GossipProbe probe = Start();
         CutByDuplicate(probe);
         probe.Receive(3, new GossipDigest("g", false, [new DigestEntry(GossipProbe.IdOf(1), 2, 2, [])]), 30);
-        Advance(probe, 31);
-        Assert.That(probe.SentOf<GossipPull>(), Is.Not.Empty);
+        probe.Engine.Advance(GossipProbe.At(31));
+        Assert.That(probe.Sent.Single(sent => sent.Message is GossipPull).To.Id, Is.EqualTo(GossipProbe.IdOf(3)));
         probe.Receive(3, GossipProbe.Rumor(1, 2), 31);
         Assert.That(probe.Counters.RumorsRepaired, Is.EqualTo(1));
         probe.Sent.Clear();

@@ -60,7 +60,7 @@ public sealed class PushTests
         NodeId[] ReceiversAt(double seconds)
         {
             node.Sent.Clear();
-            node.Publish(seconds);
+            node.PublishAndAcknowledge(seconds);
             return [.. node.Sent.Where(sent => sent.Message is RumorMessage).Select(sent => sent.To.Id)];
         }
     }

@@ -26,6 +26,7 @@ public sealed class TreeTests
             (double copies, double controls) = swarm.Measure(80, 0.1, _ => 7);
             double acks = swarm.AckControls / (80.0 * 59);
             Assert.That(controls - acks, Is.LessThanOrEqualTo(3.1));
+            Assert.That(acks, Is.EqualTo(2.0 / 8).Within(10).Percent, "a request and a reply for eight rumors");
             long busiest = swarm.Nodes.Where((_, i) => i != 7).Max(n => n.Counters.PayloadsSent);
             Assert.That(busiest, Is.LessThan(80 * 3), "not the same inner nodes for every rumor");
             Assert.That(swarm.Nodes.Max(n => n.Delivered.Max(r => r.Hops)), Is.LessThanOrEqualTo(arity == 2 ? 5 : 3));

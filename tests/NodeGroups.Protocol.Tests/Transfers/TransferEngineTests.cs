@@ -9,6 +9,7 @@ public sealed class TransferEngineTests
     private static readonly byte[] Payload = [.. Enumerable.Range(0, 40_000).Select(i => (byte)(i / 7))];
     private static readonly LargePayloadSettings Large = new() { ThresholdBytes = 1024 };
     private static readonly GossipSettings Settings = new() { Large = Large };
+    private static readonly GroupGossipOptions Push = new(GossipStrategies.Push(), Fanout.Constant(1));
 
     private static readonly ReadOnlyMemory<byte> Description = LargePayload.Describe(Payload, Settings);
 
@@ -71,26 +72,54 @@ public sealed class TransferEngineTests
     }
 
     [Test]
-    public void Payload_that_no_member_has_should_be_abandoned_after_the_bound()
+    public void Payload_that_no_member_has_should_be_abandoned_when_they_say_so()
     {
         GossipProbe probe = Create();
         probe.Receive(1, Announcement(1));
         probe.Receive(1, Chunk(0));
-        Run(probe, 0, 29);
+
+        probe.RunWithoutHolders(0, 1);
+
+        Assert.That((probe.Counters.RumorsLost, probe.Counters.LargeBytesHeld), Is.EqualTo((1, 0)));
+    }
+
+    /// <remarks>No member replies. The bound is the stall timeout, or ten times as long while the origin is in contact.
+    /// Contact ends when nothing has arrived from the origin for the retention time.</remarks>
+    [TestCase(false, false, 30)]
+    [TestCase(true, false, 60)]
+    [TestCase(true, true, 300)]
+    public void Payload_that_no_member_has_should_be_abandoned_after_the_bound(
+        bool originStays, bool isOriginActive, int bound)
+    {
+        GossipProbe probe = Create();
+        probe.Receive(1, Announcement(1));
+        probe.Receive(1, Chunk(0));
+        probe.SetView(Push, originStays ? [0, 1, 2, 3] : [0, 2, 3]);
+        for (int second = 0; second < bound - 1; second++)
+        {
+            if (isOriginActive)
+            {
+                probe.Engine.OnPeerActive(GossipProbe.IdOf(1), GossipProbe.At(second));
+            }
+
+            Run(probe, second, second + 1);
+        }
+
         Assert.That(probe.Counters.TransfersDropped, Is.Zero);
-        Run(probe, 29, 31);
+        Run(probe, bound - 1, bound + 1);
         Assert.That((probe.Counters.RumorsLost, probe.Counters.LargeBytesHeld), Is.EqualTo((1, 0)));
         Assert.That(probe.Delivered, Is.Empty);
-        probe.Receive(1, Chunk(1), 32);
+        probe.Receive(2, Chunk(1), bound + 2);
         Assert.That(probe.Counters.ChunksRefused, Is.EqualTo(1));
     }
 
     [Test]
     public void Payload_should_not_be_abandoned_while_chunks_of_others_arrive()
     {
+        // Nothing arrives from the origin itself, because contact with it would extend the wait, too.
         GossipProbe probe = Create();
-        probe.Receive(1, Announcement(1));
-        probe.Receive(1, Announcement(2));
+        probe.Receive(2, Announcement(1));
+        probe.Receive(2, Announcement(2));
         Run(probe, 0, 20);
         probe.Receive(2, Chunk(0) with { Sequence = 2 }, 20);
 
@@ -134,7 +163,7 @@ public sealed class TransferEngineTests
             PayloadBytesLimit = 50_000,
             Large = Large with { BytesLimit = 100_000 },
         });
-        probe.Publish(0, Payload.Length);
+        probe.PublishAndAcknowledge(0, Payload.Length);
         probe.Engine.Publish(new PublishRumor(8, "g", RumorKind.Message, "t", Payload), GossipProbe.At(0));
         Run(probe, 0, 2);
         Assert.That(probe.Names.Select(n => n.Token), Is.EqualTo(new long[] { 7 }));
@@ -275,7 +304,7 @@ public sealed class TransferEngineTests
     private static GossipProbe Create(GossipSettings? settings = null)
     {
         GossipProbe probe = new(0, settings ?? Settings);
-        probe.SetView(new GroupGossipOptions(GossipStrategies.Push(), Fanout.Constant(1)), 0, 1, 2, 3);
+        probe.SetView(Push, 0, 1, 2, 3);
         return probe;
     }
 
