@@ -53,7 +53,7 @@ public sealed class SimulatedGroup
     /// <see href="../docs/reference/limits.md#names">rules for names</see>.</param>
     /// <param name="payload">The bytes; must not change afterwards.</param>
     /// <returns>The rumor's ID. It has the default value if the node does not know the group, or if the publication
-    /// waits for memory, a slow member or (with <see cref="SimulationOptions.UseRuns"/>) acknowledgements.</returns>
+    /// waits for memory, a slow member or acknowledgements.</returns>
     /// <exception cref="InvalidOperationException">The node does not run.</exception>
     public RumorId Gossip(string topic, ReadOnlyMemory<byte> payload) => Gossip(topic, payload, null);
 
