@@ -41,14 +41,12 @@ internal sealed class HostConfigFileTests
         Case("lines of Windows", Plain.ReplaceLineEndings("\r\n")),
     ];
 
-    private static readonly TestCaseData<Encoding, bool>[] s_encodings =
+    private static readonly TestCaseData<Encoding>[] s_encodings =
     [
-        new(new UTF8Encoding(), true) { TestName = "UTF-8 with a mark" },
-        new(new UnicodeEncoding(), true) { TestName = "UTF-16 with a mark" },
-        new(new UnicodeEncoding(), false) { TestName = "UTF-16" },
-        new(new UnicodeEncoding(bigEndian: true, byteOrderMark: true), true) { TestName = "big-endian UTF-16" },
-        new(new UnicodeEncoding(bigEndian: true, byteOrderMark: true), false) { TestName = "the same, without a mark" },
-        new(new UTF32Encoding(), true) { TestName = "UTF-32" },
+        new(new UTF8Encoding(true)) { TestName = "UTF-8 with a mark" },
+        new(new UnicodeEncoding()) { TestName = "UTF-16 with a mark" },
+        new(new UnicodeEncoding(bigEndian: true, byteOrderMark: true)) { TestName = "big-endian UTF-16" },
+        new(new UTF32Encoding()) { TestName = "UTF-32" },
     ];
 
     [TestCaseSource(nameof(s_texts))]
@@ -64,11 +62,11 @@ internal sealed class HostConfigFileTests
     }
 
     [TestCaseSource(nameof(s_encodings))]
-    public void Configuration_should_be_read_in_the_encodings_of_editors(Encoding encoding, bool marked)
+    public void Configuration_should_be_read_in_the_encodings_of_editors(Encoding encoding)
     {
         using TemporaryFolder folder = new();
         string file = folder.Path("node.json");
-        File.WriteAllBytes(file, [.. marked ? encoding.GetPreamble() : [], .. encoding.GetBytes(Plain)]);
+        File.WriteAllText(file, Plain.ReplaceLineEndings("\r\n"), encoding);
         Assert.That(Tell(file), Is.EqualTo(Tell(Plain)));
     }
 
@@ -77,14 +75,26 @@ internal sealed class HostConfigFileTests
         Assert.That(Tell($"\ufeff{Plain}"), Is.EqualTo(Tell(Plain)));
 
     [Test]
-    public void File_in_an_old_code_page_should_be_refused_with_the_place()
+    public void File_in_an_old_code_page_should_be_refused_with_its_name()
     {
         using TemporaryFolder folder = new();
         string file = folder.Path("node.json");
         File.WriteAllBytes(file, Encoding.Latin1.GetBytes("{\n  \"startArgument\": \"Größe\" }"));
         Assert.That(() => Tell(file), Throws.TypeOf<HostStartException>().With.Message.EqualTo(
-            "The file passed to --config cannot be read: line 2, column 23 is not valid UTF-8. Save the file "
-            + "as UTF-8."));
+            $"The file passed to --config cannot be read: {file} is not valid UTF-8. Save the file as UTF-8."));
+    }
+
+    [TestCase("utf-16", "{}", " is not valid JSON: line 1, column 2, at '\ufffd}\ufffd'.")]
+    [TestCase("utf-8", "{bad", " is not valid JSON: line 1, column 2, at 'bad'.")]
+    [TestCase("utf-8", "{\"port\": \"x\"}", ", line 1, column 10: 'port' must be")]
+    [TestCase("utf-8", "{\"\\ud800\": 1}", " contains a string with an unpaired surrogate character.")]
+    public void Problem_in_a_file_should_name_the_file(string encoding, string text, string problem)
+    {
+        using TemporaryFolder folder = new();
+        string file = folder.Path("node.json");
+        File.WriteAllBytes(file, Encoding.GetEncoding(encoding).GetBytes(text));
+        Assert.That(
+            () => Tell(file), Throws.TypeOf<HostStartException>().With.Message.StartsWith($"--config {file}{problem}"));
     }
 
     [TestCase("{\n \"port\": \"x\" }", "2, column 10: 'port' must be a whole number from 0 to 65535, not 'x'.")]

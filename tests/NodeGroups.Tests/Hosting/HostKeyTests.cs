@@ -78,7 +78,7 @@ internal sealed class HostKeyTests
     [TestCase("Do not pass a cluster key as an argument", "--key-file", "KEY")]
     [TestCase("Do not pass a cluster key as an argument", "--name", "KEY")]
     [TestCase("Do not pass a cluster key as an argument", "--seed=KEY")]
-    [TestCase("--config contains a cluster key", "--config", "file")]
+    [TestCase(".tmp contains a cluster key", "--config", "file")]
     public async Task Key_in_the_wrong_place_should_be_refused_without_it(string problem, params string[] args)
     {
         using StringWriter error = new();

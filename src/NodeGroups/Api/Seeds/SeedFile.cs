@@ -23,7 +23,7 @@ internal sealed partial class SeedFile(string path) : ISeedSource
     private List<NodeAddress> Read()
     {
         List<NodeAddress> found = [];
-        foreach (ListLine line in ListLine.Split(ReadText()))
+        foreach (ListLine line in ListLine.Split(TextFile.Read(path)))
         {
             foreach (string word in ConfiguredSeeds.Split(line.Text))
             {
@@ -54,16 +54,4 @@ internal sealed partial class SeedFile(string path) : ISeedSource
     }
 
     private InvalidDataException Bad(ListLine line, string problem) => new($"{path}, line {line.Number}: {problem}");
-
-    private string ReadText()
-    {
-        try
-        {
-            return TextFile.Read(path);
-        }
-        catch (InvalidDataException exception)
-        {
-            throw new InvalidDataException($"{path}: {exception.Message}", exception);
-        }
-    }
 }

@@ -34,14 +34,7 @@ internal static class CredentialReader
     public static string Read(KeyFileSource file)
     {
         string bytes = Read(file.Path, s_pipes.GetOrAdd(file, static _ => []));
-        try
-        {
-            return TextFile.Decode(Encoding.Latin1.GetBytes(bytes));
-        }
-        catch (InvalidDataException exception)
-        {
-            throw new InvalidDataException($"{file.Path}: {exception.Message}", exception);
-        }
+        return TextFile.Decode(file.Path, Encoding.Latin1.GetBytes(bytes));
     }
 
     private static string Read(string path, ConcurrentDictionary<string, string> pipes)

@@ -12,7 +12,8 @@ namespace NodeGroups.Processes;
 /// <param name="text">The JSON.</param>
 /// <param name="folder">The folder of the JSON file, for resolving relative paths; null if the JSON was given on the
 /// command line.</param>
-internal sealed class HostConfig(byte[] text, string? folder)
+/// <param name="source">How errors refer to the JSON: the argument, followed by the file if there is one.</param>
+internal sealed class HostConfig(byte[] text, string? folder, string source)
 {
     private const char ByteOrderMark = '\ufeff';
     private const int ExcerptLength = 20;
@@ -29,12 +30,13 @@ internal sealed class HostConfig(byte[] text, string? folder)
     public static void Read(string argument, HostSettings settings)
     {
         (string json, string? folder) = ReadFile(argument);
+        string source = folder is null ? "--config" : $"--config {argument}";
 
         // The parser counts only line feeds as line ends.
         json = json.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
         if (ClusterKey.IsIn(json))
         {
-            throw Bad("--config contains a cluster key, which could appear in logs. Write the key to a separate "
+            throw Bad($"{source} contains a cluster key, which could appear in logs. Write the key to a separate "
                 + "file, and set keyFile to the path of that file.");
         }
 
@@ -42,15 +44,15 @@ internal sealed class HostConfig(byte[] text, string? folder)
         {
             byte[] bytes = Encoding.UTF8.GetBytes(json);
             using JsonDocument document = JsonDocument.Parse(bytes, s_json);
-            new HostConfig(bytes, folder).Read(document.RootElement, settings);
+            new HostConfig(bytes, folder, source).Read(document.RootElement, settings);
         }
         catch (JsonException exception)
         {
-            throw Bad(DescribeSyntax(json, exception));
+            throw Bad($"{source} is not valid JSON: {DescribeSyntax(json, exception)}");
         }
         catch (InvalidOperationException)
         {
-            throw Bad("--config contains a string with an unpaired surrogate character.");
+            throw Bad($"{source} contains a string with an unpaired surrogate character.");
         }
     }
 
@@ -83,11 +85,10 @@ internal sealed class HostConfig(byte[] text, string? folder)
     {
         byte[] line = Encoding.UTF8.GetBytes(json.Split('\n').ElementAtOrDefault((int)exception.LineNumber!) ?? "");
         int offset = (int)Math.Min(line.Length, exception.BytePositionInLine ?? 0);
-        string rest = Encoding.UTF8.GetString(line.AsSpan(offset));
+        string rest = PrintableText.From(Encoding.UTF8.GetString(line.AsSpan(offset)));
         string near =
             rest.Length == 0 ? "at the end of the line" : $"at '{rest[..Math.Min(rest.Length, ExcerptLength)]}'";
-        return $"--config is not valid JSON: line {exception.LineNumber + 1}, "
-            + $"column {Encoding.UTF8.GetCharCount(line, 0, offset) + 1}, {near}.";
+        return $"line {exception.LineNumber + 1}, column {Encoding.UTF8.GetCharCount(line, 0, offset) + 1}, {near}.";
     }
 
     private static HostStartException Bad(string problem) => new(NodeExitCode.Usage, problem);
@@ -229,7 +230,7 @@ internal sealed class HostConfig(byte[] text, string? folder)
         {
             string before = Encoding.UTF8.GetString(text, 0, offset);
             int line = before.Count(static one => one == '\n') + 1;
-            return $"--config, line {line}, column {before.Length - before.LastIndexOf('\n')}: '{path}'";
+            return $"{source}, line {line}, column {before.Length - before.LastIndexOf('\n')}: '{path}'";
         };
     }
 }

@@ -82,7 +82,7 @@ internal static class TextDecoders
     }
 
     private static bool ReadKeyFile(byte[] bytes) =>
-        ClusterKey.ParseFile("keys", TextFile.Decode(bytes)).Count > 0;
+        ClusterKey.ParseFile("keys", TextFile.Decode("keys", bytes)).Count > 0;
 
     private static IEnumerable<string> Configurations()
     {

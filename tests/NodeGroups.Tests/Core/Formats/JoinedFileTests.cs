@@ -24,7 +24,7 @@ internal sealed class JoinedFileTests
         "{0}, {1}\n# {0}\n#{1}",
     ];
 
-    private static readonly Encoding[] s_encodings = [Encoding.UTF8, Encoding.Unicode];
+    private static readonly Encoding[] s_encodings = [new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode];
 
     [Test]
     public async Task Joined_file_should_be_read_whole(
@@ -32,8 +32,10 @@ internal sealed class JoinedFileTests
     {
         string[] seeds = ["10.0.0.5:7400", "10.0.0.6:7400"];
 
-        Assert.That(ReadKeys(encoding.GetBytes(Fill(s_joined[form], s_keys))), Is.EqualTo(s_keys));
-        Assert.That(await ReadSeedsAsync(encoding.GetBytes(Fill(s_joined[form], seeds))), Is.EqualTo(seeds));
+        Assert.That(ReadKeys(Save(s_keys)), Is.EqualTo(s_keys));
+        Assert.That(await ReadSeedsAsync(Save(seeds)), Is.EqualTo(seeds));
+
+        byte[] Save(string[] entries) => [.. encoding.Preamble, .. encoding.GetBytes(Fill(s_joined[form], entries))];
     }
 
     [TestCase("a:7400", "orders-1:7401")]
@@ -110,19 +112,31 @@ internal sealed class JoinedFileTests
         string start) =>
         Assert.That(ReadKeys(Encoding.UTF8.GetBytes($"{s_keys[0]}\n{start}{s_keys[1]}")), Is.EqualTo(s_keys[..1]));
 
-    [TestCase("utf-8", "{0}\n", "utf-16", "{1}\r\n", "line 2 is UTF-16")]
-    [TestCase("utf-8", "{0}\r", "utf-16", "\ufeff{1}\r\n", "line 2 is UTF-16")]
-    [TestCase("utf-8", "{0}\n# next", "utf-16BE", "{1}", "line 2 is UTF-16")]
-    [TestCase("utf-16", "\ufeff{0}\r\n", "utf-8", "{1}\n", "line 2 is UTF-8")]
-    [TestCase("utf-16", "\ufeff{0} # first", "utf-8", "{1}\n", "line 1 is UTF-8")]
-    public void Mixed_encodings_should_be_refused_with_the_line(
-        string first, string start, string second, string end, string problem) => Assert.That(
-        () => ReadKeys(
+    [TestCase("utf-8", "{0}\n", "utf-16", "{1}\r\n", "line 2: ")]
+    [TestCase("utf-8", "{0}\r", "utf-16", "\ufeff{1}\r\n", "not valid UTF-8")]
+    [TestCase("utf-8", "{0}\n# next", "utf-16", "{1}\r\n", "line 3: ")]
+    [TestCase("utf-16", "\ufeff{0}\r\n", "utf-8", "{1}\n", "line 2: ")]
+    [TestCase("utf-16", "{0}\r\n", "utf-16", "{1}\r\n", "line 1: ")]
+    [TestCase("utf-16BE", "# ours\r\n{0}\r\n", "utf-16BE", "{1}\r\n", "line 1: ")]
+    [TestCase("utf-8", "{0}\n", "latin1", "# Müller\n{1}\n", "not valid UTF-8")]
+    [TestCase("utf-8", "\ufeff{0}\n", "latin1", "# Müller\n{1}\n", "not valid UTF-8")]
+    public void Mixed_or_unmarked_encodings_should_be_refused_with_the_file(
+        string first, string start, string second, string end, string problem)
+    {
+        Assert.That(
+            () => ReadKeys(Save(s_keys)),
+            Throws.Exception.With.Message.Match(@"keys\b").And.Message.Contains(problem)
+                .And.Message.Not.Contains(CreateKeyAdvice));
+        Assert.That(
+            () => ReadSeedsAsync(Save(["10.0.0.5:7400", "10.0.0.6:7400"])),
+            Throws.TypeOf<InvalidDataException>().With.Message.Match(@"seeds\b").And.Message.Contains(problem));
+
+        byte[] Save(string[] entries) =>
         [
-            .. Encoding.GetEncoding(first).GetBytes(Fill(start, s_keys)),
-            .. Encoding.GetEncoding(second).GetBytes(Fill(end, s_keys)),
-        ]),
-        Throws.TypeOf<InvalidDataException>().With.Message.StartsWith(problem).And.Message.Contains("two encodings"));
+            .. Encoding.GetEncoding(first).GetBytes(Fill(start, entries)),
+            .. Encoding.GetEncoding(second).GetBytes(Fill(end, entries)),
+        ];
+    }
 
     private static string KeyOf(int number) =>
         ClusterKey.Format(SHA256.HashData([(byte)number, (byte)(number >> 8)]));
@@ -130,8 +144,13 @@ internal sealed class JoinedFileTests
     private static string Fill(string text, string[] entries) => text
         .Replace("{0}", entries[0], StringComparison.Ordinal).Replace("{1}", entries[1], StringComparison.Ordinal);
 
-    private static string[] ReadKeys(byte[] bytes) =>
-        [.. ClusterKey.ParseFile("keys", TextFile.Decode(bytes)).Select(key => ClusterKey.Format(key.Secret))];
+    private static string[] ReadKeys(byte[] bytes)
+    {
+        using TemporaryFolder folder = new();
+        File.WriteAllBytes(folder.Path("keys"), bytes);
+        string text = CredentialReader.Read(new KeyFileSource(folder.Path("keys")));
+        return [.. ClusterKey.ParseFile("keys", text).Select(key => ClusterKey.Format(key.Secret))];
+    }
 
     private static async Task<string[]> ReadSeedsAsync(byte[] bytes)
     {

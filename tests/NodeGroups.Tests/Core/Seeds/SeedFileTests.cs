@@ -53,7 +53,7 @@ internal sealed class SeedFileTests
         Assert.That(
             async () => await SeedSource.File(path).FindAsync(default),
             Throws.TypeOf<InvalidDataException>()
-                .With.Message.StartsWith($"{path}: line 1, column 4 is not valid UTF-8"));
+                .With.Message.EqualTo($"{path} is not valid UTF-8. Save the file as UTF-8."));
     }
 
     [TestCase("")]

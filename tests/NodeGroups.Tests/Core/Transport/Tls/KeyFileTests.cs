@@ -8,13 +8,13 @@ namespace NodeGroups.Tests.Transport;
 internal sealed class KeyFileTests
 {
     [Test]
-    public void File_in_another_encoding_should_be_refused_with_its_name_and_line()
+    public void File_in_another_encoding_should_be_refused_with_its_name()
     {
         using TestAuthority folder = new();
         string file = folder.PathOf("keys.txt");
         File.WriteAllText(file, $"{ClusterSecurity.CreateKey()}\n# M\u00fcller\n", Encoding.Latin1);
 
-        Assert.That(TestStore.ProblemOf(ClusterSecurity.FromKeyFile(file)), Does.Contain($"{file}: line 2, column 4"));
+        Assert.That(TestStore.ProblemOf(ClusterSecurity.FromKeyFile(file)), Does.Contain($"{file} is not valid UTF-8"));
     }
 
     [TestCase(SecurityChoice.KeyVariable, SecurityChoice.KeyFileVariable)]
