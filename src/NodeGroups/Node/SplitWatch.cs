@@ -48,22 +48,25 @@ internal sealed class SplitWatch
     private static bool IsLoopback(NodeAddress address) => TcpTransportFactory.IsLoopback(address.Host);
 
     /// <summary>Explains why no node seems to be at the address of a node that is running.</summary>
-    private static string? Explain(NodeAddress address, string? problem)
+    private static DialProblem Explain(NodeAddress address, DialProblem? problem)
     {
-        if (problem is not (null or IInspectableTransport.ClosedPortProblem or IInspectableTransport.OwnAddressProblem))
+        if (problem is { Signal: not (PeerSignal.Refused or PeerSignal.Self) })
         {
             return problem;
         }
 
-        return IsLoopback(address)
+        string text = IsLoopback(address)
             ? "the seeds folder shows a running node at that loopback address, which must be in another container or "
                 + "on another machine. On all instances, set Listen to an address that the others can reach, such as "
                 + "0.0.0.0:7400."
             : "the seeds folder shows a running node at that address, but the address does not lead to that node. "
                 + "Check Listen and Advertise on all instances.";
+
+        // The dial's signal would mislead: the node has not exited, and the seed is not this node.
+        return new DialProblem(PeerSignal.None, text);
     }
 
-    private string? Refine(NodeAddress address, string? problem) =>
+    private DialProblem? Refine(NodeAddress address, DialProblem? problem) =>
         Unjoinable.Any(seed => seed.IsRunning && seed.Address == address) ? Explain(address, problem) : problem;
 
     /// <summary>Checks the latest listing. The entry never calls this method concurrently.</summary>
@@ -113,7 +116,7 @@ internal sealed class SplitWatch
             return;
         }
 
-        string problem = Explain(other.Address, _node.Context.DialProblems.Find(other.Address))!;
+        string problem = Explain(other.Address, _node.Context.DialProblems.Find(other.Address)).Text;
         _node.Failure = JoinFailedException.StartedSecondCluster(new SeedFailure(other.Address, problem));
         NodeLog.SecondCluster(_node.Context.Logger, other.Address, problem);
         _stop();

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using NodeGroups.Protocol;
 using NodeGroups.Transport;
 
 namespace NodeGroups.Runtime;
@@ -9,7 +10,7 @@ namespace NodeGroups.Runtime;
 /// <param name="time">The clock.</param>
 /// <param name="findProblem">Returns why the last dial to an address failed; null if it succeeded, or there was
 /// none.</param>
-internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddress, string?> findProblem)
+internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddress, DialProblem?> findProblem)
 {
     /// <summary>How long a log entry waits for the results of the other seed nodes: longer than a dial takes.</summary>
     private static readonly TimeSpan s_window = TimeSpan.FromSeconds(5);
@@ -118,5 +119,5 @@ internal sealed class JoinLog(ILogger logger, TimeProvider time, Func<NodeAddres
 
     /// <summary>Returns why a seed node cannot be reached; null if it is this node.</summary>
     private string? FindProblem(NodeAddress seed) =>
-        findProblem(seed) is { } problem and not IInspectableTransport.OwnAddressProblem ? problem : null;
+        findProblem(seed) is { Signal: not PeerSignal.Self } problem ? problem.Text : null;
 }

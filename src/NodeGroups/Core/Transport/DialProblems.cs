@@ -12,17 +12,17 @@ internal sealed class DialProblems(ITransport transport)
 
     private readonly IInspectableTransport? _inspected = transport as IInspectableTransport;
     private readonly Lock _gate = new();
-    private readonly Dictionary<NodeAddress, string> _signalled = [];
+    private readonly Dictionary<NodeAddress, DialProblem> _signalled = [];
 
     /// <inheritdoc cref="IInspectableTransport.Refusals"/>
     public IReadOnlyList<ConnectionRefusal> Refusals => _inspected?.Refusals ?? [];
 
     /// <summary>Gets or sets a function that replaces an address's problem if the node knows more than its
     /// transport.</summary>
-    public Func<NodeAddress, string?, string?> Refine { get; set; } = static (_, problem) => problem;
+    public Func<NodeAddress, DialProblem?, DialProblem?> Refine { get; set; } = static (_, problem) => problem;
 
     /// <inheritdoc cref="IInspectableTransport.ProblemAt"/>
-    public string? Find(NodeAddress address) =>
+    public DialProblem? Find(NodeAddress address) =>
         Refine(address, _inspected?.ProblemAt(address) ?? FindSignalled(address));
 
     /// <summary>Records a frame or signal of a custom transport. Anything but a failed dial clears the problem, because
@@ -35,13 +35,12 @@ internal sealed class DialProblems(ITransport transport)
         // The frames of the library's transports are not recorded, so nothing would clear the problem.
         if (_inspected?.Inbox is null)
         {
-            Set(
-                address,
-                $"this node's transport could not send to that address ({ExceptionText.Describe(exception)}).");
+            string cause = ExceptionText.Describe(exception);
+            Set(address, new(PeerSignal.None, $"this node's transport could not send to that address ({cause})."));
         }
     }
 
-    private string? FindSignalled(NodeAddress address)
+    private DialProblem? FindSignalled(NodeAddress address)
     {
         lock (_gate)
         {
@@ -49,7 +48,7 @@ internal sealed class DialProblems(ITransport transport)
         }
     }
 
-    private void Set(NodeAddress address, string? problem)
+    private void Set(NodeAddress address, DialProblem? problem)
     {
         lock (_gate)
         {
@@ -69,14 +68,15 @@ internal sealed class DialProblems(ITransport transport)
         }
     }
 
-    private static string? Describe(PeerSignal signal) => signal switch
+    private static DialProblem? Describe(PeerSignal signal) => signal switch
     {
-        PeerSignal.Rejected =>
+        PeerSignal.Rejected => new(
+            signal,
             "the handshake was rejected. Check that both nodes have the same ClusterId, and read the logs of their "
-            + "transports.",
-        PeerSignal.Refused => IInspectableTransport.ClosedPortProblem,
-        PeerSignal.TimedOut => "the transport could not reach that address.",
-        PeerSignal.Self => IInspectableTransport.OwnAddressProblem,
+            + "transports."),
+        PeerSignal.Refused => DialProblem.ClosedPort,
+        PeerSignal.TimedOut => new(signal, "the transport could not reach that address."),
+        PeerSignal.Self => DialProblem.OwnAddress,
         _ => null,
     };
 }

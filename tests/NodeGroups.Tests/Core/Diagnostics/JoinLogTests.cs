@@ -92,7 +92,7 @@ internal sealed class JoinLogTests
     public async Task Seed_that_is_the_node_itself_should_be_no_trouble()
     {
         using FakeLoggers loggers = new();
-        await using DeafTransport transport = new() { Problem = _ => IInspectableTransport.OwnAddressProblem };
+        await using DeafTransport transport = new() { Problem = _ => "any wording.", Signal = PeerSignal.Self };
         NoticeLog log = new(loggers.CreateLogger("node"), new(transport), _time, () => 1, new(_time, default));
         Attempt(log, "localhost:1");
         Assert.That(loggers.Lines.GetSnapshot().Single().Level, Is.EqualTo(LogLevel.Debug));
@@ -118,7 +118,9 @@ internal sealed class JoinLogTests
 
         public Func<NodeAddress, string?> Problem { get; set; } = _ => null;
 
-        public string? ProblemAt(NodeAddress address) => Problem(address);
+        public PeerSignal Signal { get; init; } = PeerSignal.TimedOut;
+
+        public DialProblem? ProblemAt(NodeAddress address) => Problem(address) is { } text ? new(Signal, text) : null;
 
         public bool IsConnected(NodeAddress address) => false;
 

@@ -5,6 +5,7 @@ using NodeGroups.Protocol;
 using NodeGroups.Protocol.Membership;
 using NodeGroups.Runtime;
 using NodeGroups.Tests.Transport;
+using NodeGroups.Transport;
 
 namespace NodeGroups.Tests.Diagnostics;
 
@@ -304,7 +305,7 @@ internal sealed class MemberLossLogTests
             _logs.CreateLogger("test"),
             _time,
             () => _left,
-            address => address.Port == 1 ? "no process is listening at that address." : null,
+            address => address.Port == 1 ? DialProblem.ClosedPort : null,
             new MemberHistory(_time, default));
     }
 }

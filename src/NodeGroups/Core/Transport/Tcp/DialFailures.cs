@@ -16,32 +16,31 @@ internal sealed class DialFailures(TcpTransport transport)
     /// <param name="name">The name of the member there; null if none is known.</param>
     /// <param name="isNoteworthy">Whether to log above Debug level. If only membership needed the dial, membership
     /// reports the member itself.</param>
-    /// <returns>The signal, and the reason as a sentence.</returns>
-    public (PeerSignal Signal, string Problem) Record(NodeAddress address, Exception e, string? name, bool isNoteworthy)
+    public DialProblem Record(NodeAddress address, Exception e, string? name, bool isNoteworthy)
     {
         transport.Counters.DialFailed();
-        (PeerSignal signal, string problem) = Explain(address, e);
-        bool isRejected = signal == PeerSignal.Rejected;
+        DialProblem problem = Explain(address, e);
+        bool isRejected = problem.Signal == PeerSignal.Rejected;
         LogLevel level = !isNoteworthy ? LogLevel.Debug : isRejected ? LogLevel.Warning : LogLevel.Information;
         if (transport.IsClosed || !transport.Logger.IsEnabled(level) || !_log.TryAcquire())
         {
-            return (signal, problem);
+            return problem;
         }
 
         string member = name is null ? string.Empty : $" ({name})";
         if (isRejected)
         {
-            TransportLog.RejectedByPeer(transport.Logger, level, address, member, problem);
+            TransportLog.RejectedByPeer(transport.Logger, level, address, member, problem.Text);
         }
         else
         {
-            TransportLog.DialFailed(transport.Logger, level, address, member, problem);
+            TransportLog.DialFailed(transport.Logger, level, address, member, problem.Text);
         }
 
-        return (signal, problem);
+        return problem;
     }
 
-    private (PeerSignal Signal, string Problem) Explain(NodeAddress address, Exception e)
+    private DialProblem Explain(NodeAddress address, Exception e)
     {
         switch (e)
         {
@@ -49,7 +48,7 @@ internal sealed class DialFailures(TcpTransport transport)
                 transport.Counters.Failed(handshake.Reason);
                 if (handshake.OwnAddress is not null)
                 {
-                    return (PeerSignal.Self, IInspectableTransport.OwnAddressProblem);
+                    return DialProblem.OwnAddress;
                 }
 
                 string refused = handshake.Reason == TransportFailureReason.RefusedByPeer
@@ -58,23 +57,23 @@ internal sealed class DialFailures(TcpTransport transport)
                 string problem = $"{refused}{handshake.Message}";
                 if (handshake.IsTransient)
                 {
-                    return (PeerSignal.TimedOut, problem);
+                    return new(PeerSignal.TimedOut, problem);
                 }
 
                 transport.Refused.Add(address.ToString(), handshake.Reason, problem);
-                return (PeerSignal.Rejected, problem);
+                return new(PeerSignal.Rejected, problem);
             case SocketException { SocketErrorCode: SocketError.ConnectionRefused }:
-                return (PeerSignal.Refused, IInspectableTransport.ClosedPortProblem);
+                return DialProblem.ClosedPort;
             case SocketException { SocketErrorCode: SocketError.TryAgain or SocketError.NoRecovery }:
-                return (PeerSignal.TimedOut, $"the host name {address.Host} could not be resolved.");
+                return new(PeerSignal.TimedOut, $"the host name {address.Host} could not be resolved.");
             case TimeoutException:
-                return (PeerSignal.TimedOut, "the DNS lookup timed out.");
+                return new(PeerSignal.TimedOut, "the DNS lookup timed out.");
             case OperationCanceledException:
-                return (PeerSignal.TimedOut, "the peer did not respond in time.");
+                return new(PeerSignal.TimedOut, "the peer did not respond in time.");
             case SocketException:
-                return (PeerSignal.TimedOut, $"{e.Message.TrimEnd('.')}.");
+                return new(PeerSignal.TimedOut, $"{e.Message.TrimEnd('.')}.");
             default:
-                return (PeerSignal.Reset, "the peer closed the connection during the handshake.");
+                return new(PeerSignal.Reset, "the peer closed the connection during the handshake.");
         }
     }
 }

@@ -9,7 +9,7 @@ internal sealed class PeerDialing
     private const int MinimumMilliseconds = 50;
     private const int MaximumMilliseconds = 2000;
     private readonly FailureLogThrottle _logThrottle = new();
-    private string? _problem;
+    private DialProblem? _problem;
     private ulong _accepted;
     private ulong _seen;
     private long _failedAt;
@@ -21,10 +21,10 @@ internal sealed class PeerDialing
     public bool IsActive { get; private set; }
 
     /// <summary>Gets the failure of the last dial; <see cref="PeerSignal.None"/> if it succeeded.</summary>
-    public PeerSignal LastFailure { get; private set; }
+    public PeerSignal LastFailure => Problem?.Signal ?? PeerSignal.None;
 
     /// <summary>Gets why the last dial failed; null if it succeeded. Needs no lock.</summary>
-    public string? Problem => Volatile.Read(ref _problem);
+    public DialProblem? Problem => Volatile.Read(ref _problem);
 
     /// <summary>Gets the number of the peer's last dial that this node had accepted when its own current dial started.
     /// Needs no lock.</summary>
@@ -71,7 +71,6 @@ internal sealed class PeerDialing
 
     public void Succeeded(TcpConnection connection)
     {
-        LastFailure = PeerSignal.None;
         _retryDelay = 0;
         _logThrottle.End();
         Volatile.Write(ref _problem, null);
@@ -85,14 +84,13 @@ internal sealed class PeerDialing
         }
     }
 
-    public void Failed(long now, PeerSignal signal, string problem)
+    public void Failed(long now, DialProblem problem)
     {
         // Reset the backoff after a long time without failures.
         _retryDelay = now - _failedAt > 4 * MaximumMilliseconds ? 0 : _retryDelay;
         _retryDelay = Math.Clamp(2 * _retryDelay, MinimumMilliseconds, MaximumMilliseconds);
         _failedAt = now;
         _next = now + (_retryDelay / 2) + Random.Shared.Next((_retryDelay / 2) + 1);
-        LastFailure = signal;
         Volatile.Write(ref _problem, problem);
     }
 

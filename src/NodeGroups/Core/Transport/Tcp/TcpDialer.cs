@@ -147,11 +147,11 @@ internal sealed class TcpDialer(TcpTransport transport)
     /// slot forever.</summary>
     private void Failed(TcpPeer peer, Exception e)
     {
-        PeerSignal signal = PeerSignal.TimedOut;
-        string problem = "the connection attempt failed because of an error on this node.";
+        DialProblem problem =
+            new(PeerSignal.TimedOut, "the connection attempt failed because of an error on this node.");
         try
         {
-            (signal, problem) = Record(peer, e);
+            problem = Record(peer, e);
         }
         catch (Exception exception)
         {
@@ -160,7 +160,7 @@ internal sealed class TcpDialer(TcpTransport transport)
 
         try
         {
-            peer.DialFailed(signal, problem);
+            peer.DialFailed(problem);
         }
         catch (Exception exception)
         {
@@ -168,7 +168,7 @@ internal sealed class TcpDialer(TcpTransport transport)
         }
     }
 
-    private (PeerSignal Signal, string Problem) Record(TcpPeer peer, Exception e)
+    private DialProblem Record(TcpPeer peer, Exception e)
     {
         // A timeout does not show that the other side accepts this node's credentials again.
         peer.Distrust = e switch

@@ -94,12 +94,12 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
     }
 
     /// <summary>Records a failed dial, drops the frames that waited for it and signals the failure.</summary>
-    public void DialFailed(PeerSignal signal, string problem)
+    public void DialFailed(DialProblem problem)
     {
-        if (State.DialFailed(signal, problem) is { } lastId)
+        if (State.DialFailed(problem) is { } lastId)
         {
             transport.Peers.ForgetAliases(this);
-            transport.Signal(new Peer(lastId, Address), signal, problem);
+            transport.Signal(new Peer(lastId, Address), problem.Signal, problem.Text);
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class TcpPeer(TcpTransport transport, NodeAddress address)
         Volatile.Write(ref _isRepeating, 0);
         try
         {
-            transport.Inbox.Signal(peer, signal, State.Dialing.Problem ?? string.Empty);
+            transport.Inbox.Signal(peer, signal, State.Dialing.Problem?.Text ?? string.Empty);
         }
         catch (Exception exception)
         {

@@ -69,5 +69,5 @@ internal abstract class PeerStateFixture
 
     protected WriteStep Write(TcpConnection connection) => State.NextWrite(connection, out _);
 
-    protected NodeId? FailDial() => State.DialFailed(PeerSignal.Refused, "refused");
+    protected NodeId? FailDial() => State.DialFailed(DialProblem.ClosedPort);
 }
