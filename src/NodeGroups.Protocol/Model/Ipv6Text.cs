@@ -3,8 +3,9 @@ using System.Globalization;
 
 namespace NodeGroups.Protocol;
 
-/// <summary>Reads and writes IPv6 addresses as text (RFC 4291). The protocol code may not use
-/// <c>System.Net</c>.</summary>
+/// <summary>Reads and writes IPv6 addresses as text (RFC 4291).</summary>
+/// <remarks><c>IPAddress</c> cannot replace this class. With it, decoding <c>LostMembers</c> allocates 21 KB, against a
+/// tested bound of 6 KB. It also writes a few addresses differently, and nodes compare addresses as text.</remarks>
 internal static class Ipv6Text
 {
     private const int Groups = 8;
