@@ -1,5 +1,6 @@
 using NodeGroups.Protocol;
 using NodeGroups.Runtime;
+using NodeGroups.Transport;
 using NodeGroups.Values;
 
 namespace NodeGroups.Tool.Tests;
@@ -25,7 +26,7 @@ internal static class BareNode
         NodeLoggerFactory loggers =
             new(options.LoggerFactory, "bare", time, time.Platform.Clock, static loop => _ = Task.Run(loop));
         (options.TimeProvider, options.LoggerFactory) = (time, loggers);
-        ITransport transport = await TcpTransportFactory.Instance.OpenAsync(
+        TcpTransport transport = (TcpTransport)await TcpTransportFactory.Instance.OpenAsync(
             new TransportContext { NodeId = id, ClusterId = options.ClusterId, Listen = options.Listen });
         MachineSettings settings = new()
         {

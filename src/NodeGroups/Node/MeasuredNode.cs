@@ -26,18 +26,21 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
 
     public NodeCounters Counters => _runtime.Machine.Counters;
 
-    public TransportCounters? TransportCounters => (context.Transport as IInspectableTransport)?.Counters;
+    public TransportCounters? TransportCounters => IsTransportMeasured ? context.Transport.Counters : null;
 
-    public int? Connections => (context.Transport as IInspectableTransport)?.Connections;
+    public int? Connections => IsTransportMeasured ? context.Transport.Connections : null;
 
     public long RumorsDropped => context.Subscriptions.Dropped;
 
     public int UnstoredValues => values.Store?.Unstored ?? 0;
 
+    /// <summary>Gets false for a transport that the node cannot see into, because zeros would be wrong.</summary>
+    private bool IsTransportMeasured => context.Transport is not OpaqueTransport;
+
     public IEnumerable<(string KeyId, long Count)> CountKeys() =>
-        context.Transport is not IInspectableTransport transport ? []
+        !IsTransportMeasured ? []
             : Members.Where(member => member.Id != context.Id)
-                .CountBy(member => transport.KeyIdOf(member.Id) ?? "unmet")
+                .CountBy(member => context.Transport.KeyIdOf(member.Id) ?? "unmet")
                 .Select(static count => (count.Key, (long)count.Value));
 
     public IEnumerable<(string Queue, long Count)> Queues() =>

@@ -125,7 +125,6 @@ internal sealed class SplitWatch
     /// <summary>Dials a node again. The latest failure may predate the write, and a file without an ID does not show
     /// that a new process has written it.</summary>
     private async Task<bool> IsReachableAsync(RegisteredSeed other) =>
-        _node.Context.Transport is IInspectableTransport transport
-        && await transport.QueryAsync(other.Address).ConfigureAwait(false) is { IsNone: false } found
+        await _node.Context.Transport.QueryAsync(other.Address).ConfigureAwait(false) is { IsNone: false } found
         && found != _node.Id && (other.Id.IsNone || found == other.Id);
 }

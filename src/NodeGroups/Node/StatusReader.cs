@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using NodeGroups.Runtime;
-using NodeGroups.Transport;
 using NodeGroups.Values;
 
 namespace NodeGroups;
@@ -39,8 +38,8 @@ internal static class StatusReader
                     child.Id, child.Name, child.Address, child.ProcessId)),
             ],
             MemberKeys = node.Measured.CountKeys().ToDictionary(static key => key.KeyId, static key => (int)key.Count),
-            AcceptedKeys = (node.Context.Transport as IInspectableTransport)?.AcceptedKeys ?? [],
-            Refusals = (node.Context.Transport as IInspectableTransport)?.Refusals ?? [],
+            AcceptedKeys = node.Context.Transport.AcceptedKeys,
+            Refusals = node.Context.Transport.Refusals,
             DataFolderProblem = node.Values.Store?.Problem,
             RejectedSettings = node.Values.Report.RejectedSettings,
             FailingWork = node.Context.OwnedWork.FindFailing(),

@@ -82,7 +82,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
     /// <summary>Returns the latest refusals. A node that several members refuse for one reason is one entry.</summary>
     private IEnumerable<ConnectionRefusal> MergeRefusals(IReadOnlyDictionary<NodeId, MemberSample> samples) =>
         samples.Where(sample => sample.Key != context.Id).SelectMany(static sample => sample.Value.Status.Refusals)
-            .Concat((context.Transport as IInspectableTransport)?.Refusals ?? [])
+            .Concat(context.Transport.Refusals)
             .GroupBy(static refusal => (refusal.Peer, refusal.Reason))
             .Select(static same => same.MinBy(static refusal => refusal.Age)! with
             {

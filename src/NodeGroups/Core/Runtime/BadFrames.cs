@@ -6,7 +6,7 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Logs invalid received frames at a limited rate, and closes the sender's connection if the transport
 /// supports that. Also counts frames without a sender ID.</summary>
-internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvider timeProvider)
+internal sealed class BadFrames(IInspectableTransport transport, ILogger logger, TimeProvider timeProvider)
 {
     private const string CheckOwnTransport =
         "check your custom transport. It must deliver each frame whole and with its exact length, copy any frame that "
@@ -41,17 +41,16 @@ internal sealed class BadFrames(ITransport transport, ILogger logger, TimeProvid
                 TransportFailureReason.BadFrameVersion, "the protocol version differs", "update the older node"),
             _ => (TransportFailureReason.BadFrame, "the content is not valid", "run the same version on both nodes"),
         };
-        IInspectableTransport? closing = transport as IInspectableTransport;
         if (_log.TryAcquire())
         {
-            string outcome = closing is null ? string.Empty : " The connection was closed.";
+            string outcome = transport is OpaqueTransport ? string.Empty : " The connection was closed.";
 
             // Without the library's inbox, the frame has passed through the application's code.
-            string first = closing?.Inbox is null ? CheckOwnTransport : string.Empty;
+            string first = transport.Inbox is null ? CheckOwnTransport : string.Empty;
             TransportLog.BadFrame(logger, from, $"{problem}; {first}{remedy}.", outcome, exception);
         }
 
         // Last, so that the log and the count are complete when the peer sees the end of the connection.
-        closing?.Refuse(from, reason);
+        transport.Refuse(from, reason);
     }
 }

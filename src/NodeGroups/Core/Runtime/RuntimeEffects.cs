@@ -8,7 +8,7 @@ namespace NodeGroups.Runtime;
 /// loop.</summary>
 internal sealed class RuntimeEffects(
     NodeRuntime runtime,
-    ITransport transport,
+    IInspectableTransport transport,
     GroupStates groups,
     SubscriptionTable subscriptions,
     HandlerDispatcher dispatcher,
@@ -78,11 +78,11 @@ internal sealed class RuntimeEffects(
 
     public void ViewChanged(GroupViewChange change)
     {
-        if (change.Group == GroupName.All && transport is IInspectableTransport inspected)
+        if (change.Group == GroupName.All)
         {
             foreach (Member member in change.Failed)
             {
-                inspected.Abandon(member);
+                transport.Abandon(member);
             }
         }
 

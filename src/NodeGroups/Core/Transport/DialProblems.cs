@@ -6,16 +6,15 @@ namespace NodeGroups.Transport;
 /// <summary>Provides the reason why an address could not be reached, for errors and logs. Thread-safe.</summary>
 /// <remarks>The library's transports know the reason. For a custom transport, it is inferred from signals and
 /// exceptions.</remarks>
-internal sealed class DialProblems(ITransport transport)
+internal sealed class DialProblems(IInspectableTransport transport)
 {
     private const int AddressLimit = 4096;
 
-    private readonly IInspectableTransport? _inspected = transport as IInspectableTransport;
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeAddress, DialProblem> _signalled = [];
 
     /// <inheritdoc cref="IInspectableTransport.Refusals"/>
-    public IReadOnlyList<ConnectionRefusal> Refusals => _inspected?.Refusals ?? [];
+    public IReadOnlyList<ConnectionRefusal> Refusals => transport.Refusals;
 
     /// <summary>Gets or sets a function that replaces an address's problem if the node knows more than its
     /// transport.</summary>
@@ -23,7 +22,7 @@ internal sealed class DialProblems(ITransport transport)
 
     /// <inheritdoc cref="IInspectableTransport.ProblemAt"/>
     public DialProblem? Find(NodeAddress address) =>
-        Refine(address, _inspected?.ProblemAt(address) ?? FindSignalled(address));
+        Refine(address, transport.ProblemAt(address) ?? FindSignalled(address));
 
     /// <summary>Records a frame or signal of a custom transport. Anything but a failed dial clears the problem, because
     /// it proves that there has been a connection.</summary>
@@ -33,7 +32,7 @@ internal sealed class DialProblems(ITransport transport)
     public void Record(NodeAddress address, Exception exception)
     {
         // The frames of the library's transports are not recorded, so nothing would clear the problem.
-        if (_inspected?.Inbox is null)
+        if (transport.Inbox is null)
         {
             string cause = ExceptionText.Describe(exception);
             Set(address, new(PeerSignal.None, $"this node's transport could not send to that address ({cause})."));

@@ -288,7 +288,8 @@ internal sealed class MemberLossLogTests
     {
         _left = count;
         _history = new MemberHistory(_time, TimeSpan.FromSeconds(5));
-        NoticeLog log = new(_logs.CreateLogger("test"), new(transport: null!), _time, () => _left, _history);
+        DialProblems dials = new(new OpaqueTransport(new WrappingTransport(new InMemoryNetwork())));
+        NoticeLog log = new(_logs.CreateLogger("test"), dials, _time, () => _left, _history);
         for (int i = 1; i <= count; i++)
         {
             log.Write(new ProtocolNotice(ProtocolNoticeKind.MemberJoined, Member(i), string.Empty));

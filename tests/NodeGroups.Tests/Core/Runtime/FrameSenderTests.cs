@@ -66,7 +66,8 @@ internal sealed class FrameSenderTests
         await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1, limits: Small);
         using Socket first = RawPeer.Listen(out NodeAddress stuck);
         using Socket second = RawPeer.Listen(out NodeAddress other);
-        SendFailures failures = new(NullLogger.Instance, TimeProvider.System, new DialProblems(node.Transport));
+        DialProblems dials = new((IInspectableTransport)node.Transport);
+        SendFailures failures = new(NullLogger.Instance, TimeProvider.System, dials);
         FrameSender sender = new(node.Transport, TimeProvider.System, failures, budget: 40_000, node.Cancel);
         RumorMessage rumor = new(GroupName.All, node.Id, 1, 1, RumorKind.Message, "t", new byte[4000]);
 
@@ -103,7 +104,8 @@ internal sealed class FrameSenderTests
 
     private static FrameSender CreateSender(TestNode node, CancellationToken stopped)
     {
-        SendFailures failures = new(NullLogger.Instance, TimeProvider.System, new DialProblems(node.Transport));
+        DialProblems dials = new((IInspectableTransport)node.Transport);
+        SendFailures failures = new(NullLogger.Instance, TimeProvider.System, dials);
         return new FrameSender(node.Transport, TimeProvider.System, failures, budget: null, stopped);
     }
 

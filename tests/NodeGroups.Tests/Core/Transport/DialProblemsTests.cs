@@ -38,7 +38,7 @@ internal sealed class DialProblemsTests
     public void Problem_should_end_with_a_connection_or_a_frame(
         [Values(PeerSignal.Connected, PeerSignal.None)] PeerSignal signal)
     {
-        DialProblems problems = new(new WrappingTransport(new InMemoryNetwork()));
+        DialProblems problems = new(new OpaqueTransport(new WrappingTransport(new InMemoryNetwork())));
         NodeAddress address = new("seed", 1);
         problems.Record(address, PeerSignal.Rejected);
 

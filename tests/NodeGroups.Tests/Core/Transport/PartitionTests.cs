@@ -1,5 +1,3 @@
-using NodeGroups.Transport;
-
 namespace NodeGroups.Tests.Transport;
 
 /// <summary>A cluster over TCP that is cut in two, and heals.</summary>
@@ -68,8 +66,8 @@ internal sealed class PartitionTests
     }
 
     private static bool AreConnected(Node one, Node other) =>
-        ((IInspectableTransport)one.Context.Transport).IsConnected(other.Address)
-        || ((IInspectableTransport)other.Context.Transport).IsConnected(one.Address);
+        one.Context.Transport.IsConnected(other.Address)
+        || other.Context.Transport.IsConnected(one.Address);
 
     private static Task WaitAsync(IEnumerable<IGroup> groups, int count, CancellationToken cancellationToken) =>
         Task.WhenAll(groups.Select(group => group.WaitForViewAsync(

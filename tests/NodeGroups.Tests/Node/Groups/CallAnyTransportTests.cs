@@ -77,7 +77,8 @@ internal sealed class CallAnyTransportTests(CallAnyTransportTests.Medium medium)
     /// <summary>An abort alone disposes a custom transport, which closes its connections gracefully.</summary>
     private static void Kill(Node node)
     {
-        if (node.Context.Transport is WrappingTransport { Inner: IInspectableTransport inner })
+        if (node.Context.Transport
+            is OpaqueTransport { Inner: WrappingTransport { Inner: IInspectableTransport inner } })
         {
             inner.Abort();
         }
