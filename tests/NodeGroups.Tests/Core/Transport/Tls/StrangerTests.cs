@@ -8,7 +8,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tests.Transport;
 
-/// <summary>Programs that know no key, and nodes of the released version, meet secured ones.</summary>
+/// <summary>Programs and nodes that know no key meet secured ones.</summary>
 internal sealed class StrangerTests
 {
     private static readonly ClusterSecurity s_security = ClusterSecurity.FromKey(ClusterSecurity.CreateKey());
@@ -39,9 +39,9 @@ internal sealed class StrangerTests
         Assert.That(node.Counters.FailedFor(TransportFailureReason.NotTrusted), Is.EqualTo(1));
     }
 
-    /// <summary>It can only read a refusal of its own form: version 1, at most 512 bytes of ASCII.</summary>
+    /// <summary>It can only read a refusal whose range includes 1, with at most 512 bytes of ASCII.</summary>
     [Test]
-    public async Task Released_node_should_be_refused_in_a_form_that_it_can_read()
+    public async Task Node_of_version_1_should_be_refused_in_a_form_that_it_can_read()
     {
         using ExpectedLine line = new("the peer has no cluster key, but this cluster requires one.");
         await using TestNode node = await OpenAsync(line.Loggers);
@@ -53,7 +53,7 @@ internal sealed class StrangerTests
 
         byte[] header = await peer.ReadAsync(10);
         byte[] answer = await peer.ReadAsync(header[8] | (header[9] << 8));
-        Assert.That(header[..8], Is.EqualTo([.. "NGRP"u8, 3, 1, 1, 0]));
+        Assert.That(header[..8], Is.EqualTo([.. "NGRP"u8, 3, 1, 2, 0]));
         Assert.That(answer, Has.Length.AtMost(4 + 512).And.Length.EqualTo(4 + (answer[2] | (answer[3] << 8))));
         Assert.That(
             Encoding.ASCII.GetString(answer[4..]),
@@ -61,16 +61,14 @@ internal sealed class StrangerTests
         await line.WrittenAsync(node.Cancel);
     }
 
-    /// <summary>The released version takes TLS for garbage, and closes without a word.</summary>
     [Test]
-    public async Task Dial_of_a_released_node_should_fail_with_the_cause()
+    public async Task Dial_that_is_closed_without_a_byte_should_fail_with_the_cause()
     {
-        using ExpectedLine line =
-            new("It may have no cluster key, run an older version, or be a proxy whose node is down.");
+        using ExpectedLine line = new("It may be a proxy whose node is down.");
         await using TestNode node = await OpenAsync(line.Loggers);
-        using Socket listener = RawPeer.Listen(out NodeAddress released);
+        using Socket listener = RawPeer.Listen(out NodeAddress proxy);
 
-        await node.Transport.SendAsync(released, TestNode.Frame(1), node.Cancel);
+        await node.Transport.SendAsync(proxy, TestNode.Frame(1), node.Cancel);
         using (RawPeer peer = new(await listener.AcceptAsync(node.Cancel), node.Cancel))
         {
             await peer.ReadAsync(10);

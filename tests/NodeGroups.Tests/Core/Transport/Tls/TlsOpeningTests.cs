@@ -138,11 +138,11 @@ internal sealed class TlsOpeningTests
     }
 
     [Test]
-    public void Listener_that_ends_without_a_byte_should_count_as_a_plain_peer()
+    public void Listener_that_ends_without_a_byte_should_be_dialled_with_TLS_again()
     {
         HandshakeException failure = TlsStreams.Explain([], hasEnded: true);
 
         Assert.That(failure.Reason, Is.EqualTo(TransportFailureReason.NotEncrypted));
-        Assert.That(failure.IsPlainPeer, Is.True);
+        Assert.That((failure.IsTransient, failure.IsPlainPeer), Is.EqualTo((true, false)));
     }
 }
