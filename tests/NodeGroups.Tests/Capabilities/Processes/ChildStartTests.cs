@@ -83,7 +83,7 @@ internal sealed class ChildStartTests
         string[] broken =
         [
             "", "{}", "version=1",
-            line.Replace("version=1", "version=one", StringComparison.Ordinal),
+            line.Replace("version=2", "version=two", StringComparison.Ordinal),
             line.Replace("parent=", "parent=x", StringComparison.Ordinal),
             line.Replace("membership=", "membership=x", StringComparison.Ordinal),
             line.Replace("listen=", "Listen=", StringComparison.Ordinal),
