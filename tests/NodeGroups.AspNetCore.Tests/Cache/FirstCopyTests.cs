@@ -51,10 +51,10 @@ internal sealed class FirstCopyTests
     }
 
     [Test]
-    public void Copy_should_end_equal_to_a_source_that_changes_meanwhile([Range(1, 8)] int seed, [Values] bool isSourceOld)
+    public void Copy_should_end_equal_to_a_source_that_changes_meanwhile([Range(1, 8)] int seed)
     {
         Random random = new(seed);
-        (ManualInstance source, ManualInstance joining) = (new(1, _clock, Ample) { IsOld = isSourceOld }, new(2, _clock, Ample));
+        (ManualInstance source, ManualInstance joining) = (new(1, _clock, Ample), new(2, _clock, Ample));
         string[] keys = [.. Enumerable.Range(0, 60).Select(static i => $"{i}")];
         Array.ForEach(keys, key => Change(key, large: 600_000));
 
@@ -112,7 +112,7 @@ internal sealed class FirstCopyTests
     }
 
     [Test]
-    public void Place_should_follow_the_fields_that_released_instances_read()
+    public void Cursor_of_a_copy_should_be_an_optional_last_field()
     {
         ValueFormat<Pull> format = PullMethod.For("default").RequestFormat;
         Pull released = new(0, 7, IsInStep: false, IsLeaving: false, []);

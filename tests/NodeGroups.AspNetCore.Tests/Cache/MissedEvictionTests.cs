@@ -14,23 +14,23 @@ internal sealed class MissedEvictionTests
     private readonly FakeTimeProvider _clock = new();
 
     [Test]
-    public void Instance_that_has_missed_nothing_should_lose_nothing_through_a_smaller_limit([Values] bool isOld)
+    public void Instance_that_has_missed_nothing_should_lose_nothing_through_a_smaller_limit()
     {
-        (ManualInstance large, ManualInstance small) = (new(1, _clock, 4 * Limit), new(2, _clock) { IsOld = isOld });
+        (ManualInstance large, ManualInstance small) = (new(1, _clock, 4 * Limit), new(2, _clock));
         large.Crawl(3 * Limit);
         long bytes = large.Copy.Log.Bytes;
 
         small.CatchUp(large);
         Page page = large.Pull(small);
 
-        Assert.That(page.EvictedAge, Is.Null, "an instance of 0.1.1752 would obey it");
+        Assert.That(page.EvictedAge, Is.Null);
         Assert.That(large.Copy.Log.Bytes, Is.EqualTo(bytes));
     }
 
     [Test]
-    public void Instance_that_has_missed_a_removal_should_drop_its_entry([Values] bool isOld, [Values] bool isInStep)
+    public void Instance_that_has_missed_a_removal_should_drop_its_entry([Values] bool isInStep)
     {
-        (ManualInstance frozen, ManualInstance full) = (new(1, _clock, 4 * Limit), new(2, _clock) { IsOld = isOld });
+        (ManualInstance frozen, ManualInstance full) = (new(1, _clock, 4 * Limit), new(2, _clock));
         full.Set("__MSFT_HCT__*", new string('x', Limit - 100_000));
         full.Set(Key, "ticket");
         frozen.CatchUp(full);
@@ -50,9 +50,9 @@ internal sealed class MissedEvictionTests
     }
 
     [Test]
-    public void New_instance_should_warn_of_evictions_that_it_has_only_inherited([Values] bool isOld)
+    public void New_instance_should_warn_of_evictions_that_it_has_only_inherited()
     {
-        (ManualInstance frozen, ManualInstance full) = (new(1, _clock, 4 * Limit), new(2, _clock) { IsOld = isOld });
+        (ManualInstance frozen, ManualInstance full) = (new(1, _clock, 4 * Limit), new(2, _clock));
         full.Set(Key, "ticket");
         frozen.CatchUp(full);
         full.Remove(Key);

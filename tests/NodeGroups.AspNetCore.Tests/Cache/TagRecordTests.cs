@@ -75,9 +75,9 @@ internal sealed class TagRecordTests
     });
 
     [Test]
-    public async Task Value_that_arrives_after_its_record_is_forgotten_should_not_return([Values] Framework framework, [Values] bool isOld)
+    public async Task Value_that_arrives_after_its_record_is_forgotten_should_not_return([Values] Framework framework)
     {
-        (ManualInstance instance, ManualInstance late) = (new(1, _clock), new(2, _clock) { IsOld = isOld });
+        (ManualInstance instance, ManualInstance late) = (new(1, _clock), new(2, _clock));
         await Open(late, framework).SetAsync(Key, "old", tags: ["order"]);
         HybridCache cache = Open(instance, framework);
         await cache.RemoveByTagAsync("order");
@@ -105,7 +105,7 @@ internal sealed class TagRecordTests
     }
 
     [Test]
-    public async Task Page_should_have_no_value_whose_record_is_forgotten_as_a_released_instance_would_serve_it()
+    public async Task Page_should_have_no_value_whose_record_is_forgotten()
     {
         (ManualInstance instance, ManualInstance released) = (new(1, _clock), new(2, _clock));
         HybridCache cache = Open(instance, Framework.Hybrid);

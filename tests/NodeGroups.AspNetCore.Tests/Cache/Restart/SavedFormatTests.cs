@@ -78,9 +78,8 @@ internal sealed class SavedFormatTests
         Assert.That(await farm.TakeLogAsync(), Has.One.Match($"{NotLoaded}.*seed is (damaged|incomplete)"));
     });
 
-    /// <summary>Releases up to 0.1.2338 delete a file that has the name of a node, and is over ten minutes old.</summary>
     [Test]
-    public Task Files_should_look_like_old_seed_files_only_to_earlier_releases() => TestCluster.RunAsync(1, static async cluster =>
+    public Task Files_should_stay_although_they_look_like_old_seed_files() => TestCluster.RunAsync(1, static async cluster =>
     {
         RestartFarm farm = new(cluster);
         ISharedDisk disk = await farm.OpenDiskAsync();
