@@ -9,7 +9,7 @@ public sealed class PayloadWindowTests
 
     [TestCase(true, true, ExpectedResult = 8, Description = "Its requests may stand behind its own chunks.")]
     [TestCase(true, false, ExpectedResult = Count, Description = "It has frozen.")]
-    [TestCase(false, true, ExpectedResult = Count, Description = "It may be of 0.1.1067, which confirms no payloads.")]
+    [TestCase(false, true, ExpectedResult = Count, Description = "Its acknowledgements may never arrive.")]
     public int Member_should_hold_payloads_while_it_is_heard_if_it_has_confirmed_one(bool hasConfirmed, bool isHeard)
     {
         GossipProbe probe = new(0, runBytes: 4096);

@@ -82,7 +82,6 @@ public sealed class DividedGroupTests
         Assert.That(division.Cluster.Nodes[^2..].Select(node => node.Counters.RumorsLost), Is.All.Zero);
     }
 
-    /// <summary>A node of 0.1.1443 answers requests for floors, but sends no floors by itself.</summary>
     [Test]
     public void A_receiver_should_find_its_loss_without_the_help_of_the_publisher()
     {

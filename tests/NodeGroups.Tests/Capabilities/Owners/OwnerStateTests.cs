@@ -5,11 +5,11 @@ namespace NodeGroups.Tests;
 internal sealed class OwnerStateTests
 {
     [Test]
-    public void Answer_of_a_released_node_should_be_a_probation_alone() =>
+    public void Answer_with_one_number_should_be_a_probation_alone() =>
         Assert.That(OwnerState.Read([30]), Is.EqualTo(new OwnerState(TimeSpan.FromSeconds(30))));
 
     [Test]
-    public void Probation_should_come_first_as_released_nodes_read_it() => Assert.That(
+    public void Probation_should_be_written_first() => Assert.That(
         new OwnerState(TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(1.5)).Write(), Is.EqualTo((ulong[])[30, 1500]));
 
     [Test]

@@ -69,7 +69,6 @@ internal sealed class FormatTests
 
         string eras = "[0-9a-f]{16} f{16}" + storedEra;
 
-        // Release 0.1.1443 keeps a line without "key", "format" and "forgotten" as it is.
         Assert.That(
             await File.ReadAllTextAsync(folder.Path("values-a")),
             Does.StartWith(await File.ReadAllTextAsync(Path.Combine(fixture, "values-a")))

@@ -4,7 +4,7 @@ using NodeGroups.Transport;
 
 namespace NodeGroups.Tests.Transport;
 
-/// <summary>Opens transports that do not judge their own certificate, like those of released nodes.</summary>
+/// <summary>Opens transports that do not judge their own certificate.</summary>
 internal sealed class UnprovenTcp : ITransportFactory
 {
     public async ValueTask<ITransport> OpenAsync(

@@ -169,7 +169,6 @@ internal sealed class WrappedTcpTests
             Throws.TypeOf<NodeOptionsException>().With.Message.Contains(name));
     }
 
-    /// <summary>Up to 0.1.2562, a wrapper with the key in its environment is such a plain node.</summary>
     [Test]
     public async Task Node_that_allows_or_chooses_plain_text_should_meet_plain_nodes([Values] bool hasChosenPlainText)
     {
