@@ -53,7 +53,6 @@
 - href: reference/programs.md
 - href: reference/platforms.md
 - href: reference/test-cluster.md
-- href: reference/older-releases.md
 - href: performance.md
 - href: glossary.md
 - name: Internals
