@@ -12,9 +12,7 @@ public sealed partial class LogEventTests
 
     /// <summary>The events that only earlier releases log. Alerts may still match them, so no new event gets their IDs.
     /// Only the upgrade steps may name them.</summary>
-    private static readonly int[] s_removed = [1034, 1061, 1420, 1429, 1601, 1602, 1712, 1757];
-
-    private static readonly string[] s_upgradePages = ["docs/upgrading.md", "docs/reference/older-releases.md"];
+    private static readonly int[] s_removed = [1034, 1061, 1420, 1429, 1601, 1602, 1712, 1757, 1824];
 
     [Test]
     public void Log_events_should_have_unique_ids_in_the_ranges()
@@ -51,7 +49,7 @@ public sealed partial class LogEventTests
             .SelectMany(path => NamedEvents().Matches(Repository.Read(path))
                 .SelectMany(match => match.Groups[1].Captures)
                 .Select(capture => capture.Value)
-                .Except(s_upgradePages.Contains(path) ? s_removed.Select(id => $"{id}") : []))
+                .Except(path == "docs/upgrading.md" ? s_removed.Select(id => $"{id}") : []))
             .Distinct();
 
         Assert.That(named, Is.Not.Empty.And.SubsetOf(events));

@@ -16,18 +16,13 @@ internal static partial class MarkdownLinks
     public static IEnumerable<(string Target, string Heading)> OfComments(string code) =>
         CommentLink().Matches(code).Select(match => (match.Groups["page"].Value, match.Groups["heading"].Value));
 
-    /// <summary>The headings as links name them: lower case, hyphens for spaces, no punctuation. An anchor keeps the
-    /// former name of a heading working.</summary>
+    /// <summary>The headings as links name them: lower case, hyphens for spaces, no punctuation.</summary>
     public static IEnumerable<string> Headings(string text) =>
         Heading().Matches(text)
-            .Select(match => Punctuation().Replace(match.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'))
-            .Concat(Anchor().Matches(text).Select(match => match.Groups[1].Value));
+            .Select(match => Punctuation().Replace(match.Groups[1].Value.ToLowerInvariant(), "").Replace(' ', '-'));
 
     [GeneratedRegex(@"href=""\.\./(?<page>docs/[^""#]+)#?(?<heading>[^""]*)")]
     private static partial Regex CommentLink();
-
-    [GeneratedRegex(@"<a id=""([^""]+)")]
-    private static partial Regex Anchor();
 
     [GeneratedRegex(@"\]\(([^)\s]+)\)", RegexOptions.CultureInvariant)]
     private static partial Regex Link();
