@@ -25,7 +25,7 @@ internal sealed class LeavingTests
     public void Node_that_has_announced_its_leave_should_call_others_and_probe_no_member()
     {
         LoneMachine node = Announce();
-        node.Execute(new StartCall(5, s_peer, default, "m", TimeSpan.FromMinutes(9), "", default));
+        node.Call(5, s_peer, TimeSpan.FromMinutes(9));
         node.Receive(s_peer, new CallReply(1, CallResult.Replied, "", default));
         node.AdvanceTo(TimeSpan.FromMinutes(5));
 
@@ -79,11 +79,11 @@ internal sealed class LeavingTests
         node.Hear(2, LoneMachine.Record(2));
         node.Execute(new ReportPeerSignal(s_peer, PeerSignal.Connected));
         node.HearItself(LoneMachine.Record(2, MemberStatus.Left, incarnation: 1));
-        node.Execute(new StartCall(5, s_peer, default, "m", TimeSpan.FromMinutes(1), "", default));
+        node.Call(5, s_peer, TimeSpan.FromMinutes(1));
         Assert.That(node.Effects.Sent[^1].Message, Is.InstanceOf<CallRequest>());
 
         node.Execute(new ReportPeerSignal(s_peer, PeerSignal.Finished));
-        node.Execute(new StartCall(6, s_peer, default, "m", TimeSpan.FromMinutes(1), "", default));
+        node.Call(6, s_peer, TimeSpan.FromMinutes(1));
         Assert.That(
             node.Effects.Completed.Select(call => (call.Token, call.Result)),
             Is.EqualTo(new[] { (5L, CallResult.Unreachable), (6L, CallResult.Unreachable) }));
@@ -102,7 +102,7 @@ internal sealed class LeavingTests
     {
         LoneMachine node = new();
         node.Hear(2, LoneMachine.Record(2));
-        node.Execute(new StartCall(5, s_peer, default, "m", TimeSpan.FromMinutes(1), "", default));
+        node.Call(5, s_peer, TimeSpan.FromMinutes(1));
         finished = new ReportPeerSignal(s_peer, PeerSignal.Finished);
         return node;
     }

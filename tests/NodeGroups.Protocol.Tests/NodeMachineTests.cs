@@ -27,7 +27,7 @@ internal sealed class NodeMachineTests
         pump.Execute(2, new LeaveCluster());
         pump.Down.Add(2);
         Assert.That(pump.RunUntil(() => pump.AllSee(2), Limit), Is.True);
-        pump.Execute(0, new StartCall(7, gone, default, "test.echo", TimeSpan.FromMinutes(1), "", default));
+        pump.Call(0, 7, gone, TimeSpan.FromMinutes(1));
         CompletedCall ended = pump.Effects[0].Completed.Single();
         Assert.That((ended.Token, ended.Result), Is.EqualTo((7L, CallResult.Unreachable)));
     }

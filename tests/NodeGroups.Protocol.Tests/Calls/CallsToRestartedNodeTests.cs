@@ -65,8 +65,7 @@ internal sealed class CallsToRestartedNodeTests
     {
         LoneMachine node = new();
         node.Hear(2, LoneMachine.Record(2), Old);
-        node.Execute(new StartCall(
-            Token, target, GroupName.All, "get", TimeSpan.FromSeconds(3), "", new byte[] { 1 }));
+        node.Call(Token, target, TimeSpan.FromSeconds(3));
         return node;
     }
 }

@@ -53,6 +53,5 @@ internal sealed class CallsToUnreachableAddressTests
         Assert.That(node.Effects.Completed, Is.Empty);
     }
 
-    private static void Call(LoneMachine node, Peer target) => node.Execute(new StartCall(
-        Token, target, GroupName.All, "get", TimeSpan.FromSeconds(3), "", new byte[] { 1 }));
+    private static void Call(LoneMachine node, Peer target) => node.Call(Token, target, TimeSpan.FromSeconds(3));
 }

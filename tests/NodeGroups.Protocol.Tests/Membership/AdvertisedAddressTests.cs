@@ -13,7 +13,7 @@ internal sealed class AdvertisedAddressTests
     {
         LoneMachine node = new();
         Peer there = new(NodeId.None, OtherName);
-        node.Execute(new StartCall(7, there, GroupName.All, "get", TimeSpan.FromSeconds(3), "", default));
+        node.Call(7, there, TimeSpan.FromSeconds(3));
         node.Execute(new ReportPeerSignal(there, PeerSignal.Self));
         Assert.That(node.Effects.Completed.Single().Result, Is.EqualTo(CallResult.Unreachable));
     }

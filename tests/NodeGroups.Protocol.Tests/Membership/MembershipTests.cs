@@ -184,8 +184,7 @@ internal sealed class MembershipTests
     {
         LoneMachine node = new();
         node.Hear(2, LoneMachine.Record(2));
-        node.Execute(new StartCall(
-            5, LoneMachine.Record(2).ToPeer(), default, "m", TimeSpan.FromSeconds(9), "", ReadOnlyMemory<byte>.Empty));
+        node.Call(5, LoneMachine.Record(2).ToPeer(), TimeSpan.FromSeconds(9));
         node.Execute(new LeaveCluster());
         Assert.That(node.Effects.Sent[^1].Message.ToString(), Does.Contain(nameof(MemberUpdates)));
         node.Effects.Sent.Clear();

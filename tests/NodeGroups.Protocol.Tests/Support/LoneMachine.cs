@@ -58,6 +58,9 @@ internal sealed class LoneMachine
 
     public void Execute(NodeCommand command) => Machine.Execute(command, Now, Effects);
 
+    public void Call(long token, Peer target, TimeSpan timeout) =>
+        Machine.Call(token, target, new RequestContent(default, "m", timeout, "", default), Now, Effects);
+
     public void AdvanceTo(TimeSpan sinceOrigin)
     {
         MonotonicTime end = MonotonicTime.FromOrigin(sinceOrigin);

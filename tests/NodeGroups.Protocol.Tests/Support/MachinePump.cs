@@ -61,6 +61,13 @@ internal sealed class MachinePump
         Collect(index);
     }
 
+    public void Call(int index, long token, Peer target, TimeSpan timeout)
+    {
+        Machines[index].Call(
+            token, target, new RequestContent(default, "m", timeout, "", default), Now, Effects[index]);
+        Collect(index);
+    }
+
     /// <summary>Ends a process. Connected nodes see a reset, and later messages are refused.</summary>
     public void Crash(int index)
     {
