@@ -40,7 +40,7 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
         }
     }
 
-    public void SendReply(in Peer to, ulong callId, in ReplyContent reply)
+    public void SendReply(in Peer to, ulong callId, in RawReply reply)
     {
         if (CountSent())
         {

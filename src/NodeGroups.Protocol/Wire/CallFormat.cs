@@ -6,7 +6,7 @@ internal static class CallFormat
     public static long Bound(in RequestContent request) =>
         96L + request.Group.Value.Length + request.Method.Length + request.TraceParent.Length + request.Payload.Length;
 
-    public static long Bound(in ReplyContent reply) =>
+    public static long Bound(in RawReply reply) =>
         48L + Math.Min(ProtocolLimits.ErrorTextBytes, 3L * reply.ErrorText.Length) + reply.Payload.Length;
 
     /// <exception cref="ArgumentException">The message breaks a limit or rule that every receiver checks.</exception>
@@ -22,7 +22,7 @@ internal static class CallFormat
     }
 
     /// <inheritdoc cref="Write(ref WireWriter, ulong, in RequestContent)"/>
-    public static void Write(ref WireWriter writer, ulong callId, in ReplyContent reply)
+    public static void Write(ref WireWriter writer, ulong callId, in RawReply reply)
     {
         WireLimits.Require(WireLimits.IsValid(reply.Result) && callId > 0);
         writer.WriteVarint(callId);

@@ -63,7 +63,7 @@ internal sealed class CallTableFixture
     public void Ask(Peer from, ulong id) => Table.Receive(from, Request(id), Now);
 
     public void Complete(Peer caller, ulong id, string error = "") => Table.Complete(
-        caller, id, new ReplyContent(CallResult.HandlerFailed, error, default));
+        caller, id, new RawReply(CallResult.HandlerFailed, error, default));
 
     public void Lose(Peer peer, bool isAddressTaken = false) =>
         Table.PeerLost(peer, isAddressTaken, "lost");

@@ -1,4 +1,5 @@
 using System.Threading.Tasks.Sources;
+using NodeGroups.Protocol;
 
 namespace NodeGroups.Runtime;
 

@@ -74,7 +74,7 @@ internal sealed class RuntimeEffects(
     public void SendRequest(in Peer to, ulong callId, in RequestContent request) =>
         runtime.Sender.Send(to, callId, request);
 
-    public void SendReply(in Peer to, ulong callId, in ReplyContent reply) => runtime.Sender.Send(to, callId, reply);
+    public void SendReply(in Peer to, ulong callId, in RawReply reply) => runtime.Sender.Send(to, callId, reply);
 
     public void ViewChanged(GroupViewChange change)
     {
