@@ -60,15 +60,15 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
 
     public void ReportLoss(RumorId first, long count) => _shell!.ReportLoss(first, count);
 
-    void IEffects.WarnOfHistory(GroupName group) => _shell!.WarnOfHistory(group);
+    public void WarnOfHistory(GroupName group) => _shell!.WarnOfHistory(group);
 
-    void IEffects.WarnOfOwnHold(GroupName group) => _shell!.WarnOfOwnHold(group);
+    public void WarnOfOwnHold(GroupName group) => _shell!.WarnOfOwnHold(group);
 
-    void IEffects.WarnOfSmallHeap() => _shell!.WarnOfSmallHeap();
+    public void WarnOfSmallHeap() => _shell!.WarnOfSmallHeap();
 
     public void Published(long token, RumorId rumor) => _shell!.Published(token, rumor);
 
-    void IEffects.FailPublication(long token, OutOfMemoryException cause) => _shell!.FailPublication(token, cause);
+    public void FailPublication(long token, OutOfMemoryException cause) => _shell!.FailPublication(token, cause);
 
     public void TransferChanged(TransferProgress progress) => _shell!.TransferChanged(progress);
 
@@ -80,8 +80,6 @@ internal sealed class MachineEffects(NodeCounters counters) : IEffects
         _shell!.CallCompleted(token, result, errorText, payload);
 
     public void CallUndelivered(long token, string errorText) => _shell!.CallUndelivered(token, errorText);
-
-    void IEffects.CallUndelivered(long token, string errorText) => CallUndelivered(token, errorText);
 
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip) => _shell!.ProbeAnswered(member, roundTrip);
 

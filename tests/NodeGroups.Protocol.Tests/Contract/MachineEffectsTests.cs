@@ -78,6 +78,28 @@ internal sealed class MachineEffectsTests
         {
         }
 
+        public void ReportLoss(RumorId first, long count)
+        {
+        }
+
+        public void WarnOfHistory(GroupName group)
+        {
+        }
+
+        public void WarnOfOwnHold(GroupName group)
+        {
+        }
+
+        public void WarnOfSmallHeap()
+        {
+        }
+
+        public void FailPublication(long token, OutOfMemoryException cause) => throw cause;
+
+        public void CallUndelivered(long token, string errorText)
+        {
+        }
+
         public void Published(long token, RumorId rumor)
         {
         }

@@ -185,11 +185,23 @@ internal sealed class GossipProbe : IEffects, IMembership
 
     public void ReportLoss(RumorId first, long count) => Losses.Add((first.Sequence, count, Delivered.Count));
 
-    void IEffects.WarnOfHistory(GroupName group) => HistoryWarnings++;
+    public void WarnOfHistory(GroupName group) => HistoryWarnings++;
+
+    public void WarnOfOwnHold(GroupName group)
+    {
+    }
+
+    public void WarnOfSmallHeap()
+    {
+    }
+
+    public void CallUndelivered(long token, string errorText)
+    {
+    }
 
     public void Published(long token, RumorId rumor) => Names.Add((token, rumor));
 
-    void IEffects.FailPublication(long token, OutOfMemoryException cause) => FailedPublications.Add(token);
+    public void FailPublication(long token, OutOfMemoryException cause) => FailedPublications.Add(token);
 
     public void Notify(ProtocolNotice notice)
     {

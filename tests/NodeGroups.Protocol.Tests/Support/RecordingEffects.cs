@@ -41,6 +41,24 @@ internal sealed class RecordingEffects : IEffects
     {
     }
 
+    public void ReportLoss(RumorId first, long count)
+    {
+    }
+
+    public void WarnOfHistory(GroupName group)
+    {
+    }
+
+    public void WarnOfOwnHold(GroupName group)
+    {
+    }
+
+    public void WarnOfSmallHeap()
+    {
+    }
+
+    public void FailPublication(long token, OutOfMemoryException cause) => throw cause;
+
     public void Published(long token, RumorId rumor)
     {
     }
@@ -56,7 +74,7 @@ internal sealed class RecordingEffects : IEffects
     public void CallCompleted(long token, CallResult result, string errorText, ReadOnlyMemory<byte> payload) =>
         Completed.Add(new CompletedCall(token, result, errorText, payload));
 
-    void IEffects.CallUndelivered(long token, string errorText)
+    public void CallUndelivered(long token, string errorText)
     {
         Undelivered.Add(token);
         CallCompleted(token, CallResult.Unreachable, errorText, default);

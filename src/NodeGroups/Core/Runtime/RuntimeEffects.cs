@@ -140,15 +140,15 @@ internal sealed class RuntimeEffects(
 
     public void ReportLoss(RumorId first, long count) => subscriptions.ReportLoss(first, count);
 
-    void IEffects.WarnOfHistory(GroupName group) => subscriptions.WarnSubscribers(group);
+    public void WarnOfHistory(GroupName group) => subscriptions.WarnSubscribers(group);
 
-    void IEffects.WarnOfOwnHold(GroupName group) => subscriptions.WarnOfOwnHold(group);
+    public void WarnOfOwnHold(GroupName group) => subscriptions.WarnOfOwnHold(group);
 
-    void IEffects.WarnOfSmallHeap() => runtime.Heap.OnExceeded();
+    public void WarnOfSmallHeap() => runtime.Heap.OnExceeded();
 
     public void Published(long token, RumorId rumor) => runtime.OnPublished(token, rumor);
 
-    void IEffects.FailPublication(long token, OutOfMemoryException cause)
+    public void FailPublication(long token, OutOfMemoryException cause)
     {
         runtime.OnInterrupted(cause);
         runtime.FailPublication(token, cause);
@@ -178,7 +178,7 @@ internal sealed class RuntimeEffects(
     public void CallCompleted(long token, CallResult result, string errorText, ReadOnlyMemory<byte> payload) =>
         calls.EndLater(token, new RawReply(result, errorText, payload));
 
-    void IEffects.CallUndelivered(long token, string errorText) =>
+    public void CallUndelivered(long token, string errorText) =>
         calls.EndLater(token, new RawReply(CallResult.Unreachable, errorText, default) { IsUndelivered = true });
 
     public void ProbeAnswered(NodeId member, TimeSpan roundTrip) =>
