@@ -1,4 +1,3 @@
-using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;

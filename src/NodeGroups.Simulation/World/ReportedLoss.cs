@@ -1,6 +1,6 @@
 using NodeGroups.Protocol;
 
-namespace NodeGroups.Delivery;
+namespace NodeGroups.Simulation;
 
 /// <summary>Consecutive rumors of one origin that a simulated node reported as lost.</summary>
 /// <param name="First">The first of them.</param>

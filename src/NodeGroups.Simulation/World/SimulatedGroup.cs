@@ -1,5 +1,4 @@
 using System.Text;
-using NodeGroups.Delivery;
 using NodeGroups.Protocol;
 
 namespace NodeGroups.Simulation;

@@ -14,7 +14,7 @@ public sealed record GroupGossipOptions(GossipStrategy Strategy, Fanout Fanout)
 
     /// <summary>Gets the strategy's own fan-out, if it is <see cref="GossipStrategies.Auto"/>.</summary>
     /// <value>Null if the strategy has no fan-out of its own, and for other strategies.</value>
-    public Fanout? AutoFanout => Strategy.AutoFanout;
+    internal Fanout? AutoFanout => Strategy.AutoFanout;
 
     /// <summary>Gets the order in which this node delivers the group's rumors.</summary>
     /// <value><see cref="MessageOrder.Publisher"/> by default.</value>
@@ -26,7 +26,7 @@ public sealed record GroupGossipOptions(GossipStrategy Strategy, Fanout Fanout)
     /// responding.
     /// </summary>
     /// <value>False by default.</value>
-    public bool AwaitsSilentMembers { get; init; }
+    internal bool AwaitsSilentMembers { get; init; }
 
     /// <summary>
     /// Gets the required reliability from the strategy's fan-out, the group's fan-out or the default, in that order.
