@@ -58,13 +58,13 @@ internal sealed record SpreadRun(string Name, string? Mode, SpreadOptions Option
         int fanout = Fanout ?? 1;
         return Name switch
         {
-            "push" when IsForever => SpreadEstimate.PushForever(nodes, live, fanout, loss),
+            "push" when IsForever => SpreadEstimates.PushForever(nodes, live, fanout, loss),
             "push" => SpreadEstimate.Push(nodes, live, fanout, loss),
             "pushpull" when Options.Code is not null => SpreadEstimate.Push(nodes, live, fanout, loss),
-            "pushpull" => SpreadEstimate.PushPull(nodes, live, fanout, loss),
-            "pull" => SpreadEstimate.Pull(nodes, live, fanout, loss),
+            "pushpull" => SpreadEstimates.PushPull(nodes, live, fanout, loss),
+            "pull" => SpreadEstimates.Pull(nodes, live, fanout, loss),
             "ring" => SpreadEstimate.Ring(nodes, live, fanout, loss, isOncePerPeer: Options.Code is not null),
-            "rumor" => SpreadEstimate.Mongering(
+            "rumor" => SpreadEstimates.Mongering(
                 nodes,
                 live,
                 fanout,
@@ -74,8 +74,8 @@ internal sealed record SpreadRun(string Name, string? Mode, SpreadOptions Option
                 Options.StopCount),
             "broadcast" => SpreadEstimate.Broadcast(nodes, live, loss),
             "tree" => SpreadEstimate.Tree(nodes, live, fanout, loss),
-            "plumtree" => SpreadEstimate.Plumtree(nodes, live, 2 * new PlumtreeOptions().Rings, loss),
-            "antientropy" => SpreadEstimate.AntiEntropy(
+            "plumtree" => SpreadEstimates.Plumtree(nodes, live, 2 * new PlumtreeOptions().Rings, loss),
+            "antientropy" => SpreadEstimates.AntiEntropy(
                 nodes, live, fanout, loss, BitOperations.Log2((uint)nodes - 1) + 3) with
             { Rounds = null },
             _ => Predict(Plan()),

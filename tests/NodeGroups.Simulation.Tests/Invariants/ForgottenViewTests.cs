@@ -1,6 +1,7 @@
 using NodeGroups;
 using NodeGroups.Protocol;
 using NodeGroups.Simulation;
+using SimulationTests.Swarm;
 
 namespace SimulationTests.Invariants;
 

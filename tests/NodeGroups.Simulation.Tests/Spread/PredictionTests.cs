@@ -40,9 +40,9 @@ public sealed class PredictionTests
         SpreadResult result = SpreadModel.Run(options);
         SpreadEstimate estimate = strategy switch
         {
-            SpreadStrategy.Pull => SpreadEstimate.Pull(nodes, options.Live, fanout, loss),
-            SpreadStrategy.PushPull => SpreadEstimate.PushPull(nodes, options.Live, fanout, loss),
-            _ => SpreadEstimate.PushForever(nodes, options.Live, fanout, loss),
+            SpreadStrategy.Pull => SpreadEstimates.Pull(nodes, options.Live, fanout, loss),
+            SpreadStrategy.PushPull => SpreadEstimates.PushPull(nodes, options.Live, fanout, loss),
+            _ => SpreadEstimates.PushForever(nodes, options.Live, fanout, loss),
         };
 
         Assert.That(result.AllReachedShare, Is.EqualTo(1));
@@ -125,7 +125,7 @@ public sealed class PredictionTests
             Trials = 60,
         };
         SpreadResult result = SpreadModel.Run(options);
-        SpreadEstimate estimate = SpreadEstimate.Mongering(
+        SpreadEstimate estimate = SpreadEstimates.Mongering(
             5_000, 5_000, 1, loss, kind == MongeringKind.Feedback, stop == MongeringStop.Coin, k);
 
         double coverage = result.CoverageGivenTakeoff ?? 0;
@@ -147,7 +147,7 @@ public sealed class PredictionTests
     public void Mongering_by_feedback_and_coin_should_be_that_of_the_paper(int k, double missed)
     {
         // s = e^(-(k+1)(1-s)) is the limit for short rounds; rounds of the mean are a little better.
-        SpreadEstimate estimate = SpreadEstimate.Mongering(
+        SpreadEstimate estimate = SpreadEstimates.Mongering(
             100_000, 100_000, 1, 0, usesFeedback: true, usesCoin: true, k);
         Assert.That(1 - estimate.Coverage, Is.EqualTo(missed).Within(0.04));
     }
@@ -201,7 +201,7 @@ public sealed class PredictionTests
             Engine = new SpreadEngineOptions { EagerOnly = true, Rumors = 40, WarmUp = 30, Interval = 40 },
         };
         SpreadResult result = SpreadModel.Run(options);
-        SpreadEstimate estimate = SpreadEstimate.Plumtree(2_000, 2_000, 6, 0);
+        SpreadEstimate estimate = SpreadEstimates.Plumtree(2_000, 2_000, 6, 0);
         Assert.That((result.AllReachedShare, estimate.Reliability), Is.EqualTo((1.0, 1.0)));
         Assert.That(estimate.PayloadSendsPerLiveNode, Is.EqualTo(result.PayloadSendsPerLiveNode).Within(0.01));
         Assert.That(estimate.Rounds, Is.EqualTo(result.RoundsToAllMean!.Value).Within(2));

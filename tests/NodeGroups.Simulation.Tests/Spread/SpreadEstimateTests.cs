@@ -142,7 +142,7 @@ public sealed class SpreadEstimateTests
     [TestCase(100_000, 3, 13.06)]
     public void Push_forever_should_take_about_the_known_rounds(int nodes, int fanout, double rounds)
     {
-        SpreadEstimate estimate = SpreadEstimate.PushForever(nodes, nodes, fanout, 0);
+        SpreadEstimate estimate = SpreadEstimates.PushForever(nodes, nodes, fanout, 0);
 
         Assert.That(estimate.Rounds, Is.EqualTo(rounds).Within(1.5));
     }
@@ -215,7 +215,7 @@ public sealed class SpreadEstimateTests
         Assert.That(() => SpreadEstimate.Push(10, 11, 1, 0), Throws.InstanceOf<ArgumentOutOfRangeException>());
         Assert.That(() => SpreadEstimate.Ring(10, 10, 10, 0), Throws.InstanceOf<ArgumentOutOfRangeException>());
         Assert.That(
-            () => SpreadEstimate.PushForever(10, 10, 0, 0), Throws.InstanceOf<ArgumentOutOfRangeException>());
+            () => SpreadEstimates.PushForever(10, 10, 0, 0), Throws.InstanceOf<ArgumentOutOfRangeException>());
         Assert.That(() => SpreadEstimate.Push(10, 10, 1, 1), Throws.InstanceOf<ArgumentOutOfRangeException>());
         Assert.That(() => SpreadEstimate.RingsFor(10, 0, 0.9), Throws.InstanceOf<ArgumentOutOfRangeException>());
         Assert.That(() => SpreadEstimate.RingsFor(10, 1, 1), Throws.InstanceOf<ArgumentOutOfRangeException>());

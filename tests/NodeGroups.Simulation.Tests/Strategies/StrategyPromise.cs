@@ -1,5 +1,6 @@
 using NodeGroups;
 using NodeGroups.Protocol;
+using NodeGroups.Simulation;
 
 namespace SimulationTests.Strategies;
 
@@ -36,7 +37,8 @@ public sealed record StrategyPromise(
         new(GossipStrategies.Push(), static n => (n * Push) + n, 1, static n => Of(SpreadEstimate.Push(n, n, Push, 0)),
             0.2),
         new(GossipStrategies.PushForever(), static n => (HotRounds + 1) * n, 1,
-            static n => Of(SpreadEstimate.Mongering(n, n, 1, 0, usesFeedback: false, usesCoin: false, HotRounds)), 0.3),
+            static n =>
+                Of(SpreadEstimates.Mongering(n, n, 1, 0, usesFeedback: false, usesCoin: false, HotRounds)), 0.3),
         new(GossipStrategies.RingPush(), static n => n * Push, Little, static n => (0, Push), 0.1),
         new(GossipStrategies.PushPull(new PushPullOptions { Fanout = Fanout.Constant(2) }),
             static n => 3 * n, 1, static n => (0, 2), 0.2),
@@ -63,7 +65,7 @@ public sealed record StrategyPromise(
     private static StrategyPromise Mongering(bool usesFeedback, bool usesCoin, double lastWithin)
     {
         RumorMongeringOptions options = new() { UsesFeedback = usesFeedback, UsesCoin = usesCoin };
-        SpreadEstimate Theory(int n) => SpreadEstimate.Mongering(n, n, 1, 0, usesFeedback, usesCoin, options.K);
+        SpreadEstimate Theory(int n) => SpreadEstimates.Mongering(n, n, 1, 0, usesFeedback, usesCoin, options.K);
         return new StrategyPromise(
             GossipStrategies.RumorMongering(options),
             n => n + (int)(Theory(n).PayloadSendsPerLiveNode * (n + (4 * Math.Sqrt(n)))),

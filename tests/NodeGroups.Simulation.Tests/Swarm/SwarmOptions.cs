@@ -1,4 +1,6 @@
-namespace NodeGroups.Simulation;
+using NodeGroups.Simulation;
+
+namespace SimulationTests.Swarm;
 
 /// <summary>The limits of a <see cref="SwarmRun"/>. The seed decides everything within them.</summary>
 internal sealed record SwarmOptions

@@ -1,6 +1,7 @@
 using NodeGroups.Protocol;
+using NodeGroups.Simulation;
 
-namespace NodeGroups.Simulation;
+namespace SimulationTests.Swarm;
 
 /// <summary>
 /// The faults of a <see cref="SwarmRun"/>. Each seed draws its own mix, because a constant mix of faults hides bugs

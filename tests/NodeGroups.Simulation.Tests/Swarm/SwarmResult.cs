@@ -1,6 +1,7 @@
 using NodeGroups.Protocol;
+using NodeGroups.Simulation;
 
-namespace NodeGroups.Simulation;
+namespace SimulationTests.Swarm;
 
 /// <summary>The result of a swarm run that passed.</summary>
 /// <param name="Seed">The random seed.</param>

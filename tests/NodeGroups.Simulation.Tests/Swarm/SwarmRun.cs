@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text;
+using NodeGroups;
 using NodeGroups.Protocol;
+using NodeGroups.Simulation;
 
-namespace NodeGroups.Simulation;
+namespace SimulationTests.Swarm;
 
 /// <summary>A random scenario in two phases: it checks safety under faults, then recovery without them.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace NodeGroups.Protocol;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Simulation;
 
 /// <summary>
 /// Predicts the spread of a rumor when nodes push it to, or pull it from, random partners in every round. This is the
@@ -42,7 +44,7 @@ internal static class ExchangeModel
         return new SpreadEstimate(1, 1, 0, rounds < SpreadMath.RoundLimit ? rounds : null, sends);
     }
 
-    /// <inheritdoc cref="SpreadEstimate.AntiEntropy"/>
+    /// <inheritdoc cref="SpreadEstimates.AntiEntropy"/>
     public static SpreadEstimate AntiEntropy(int nodes, int live, int fanout, double loss, int activeRounds)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(activeRounds, 1);

@@ -1,4 +1,6 @@
-namespace NodeGroups.Protocol;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Simulation;
 
 /// <summary>
 /// Predicts the spread of a rumor under rumor mongering, in which nodes send in every round until they lose interest.
@@ -8,7 +10,7 @@ internal static class MongeringModel
     /// <summary>The largest number of contacts until a node stops.</summary>
     public const int CountLimit = 1_000;
 
-    /// <inheritdoc cref="SpreadEstimate.Mongering"/>
+    /// <inheritdoc cref="SpreadEstimates.Mongering"/>
     public static SpreadEstimate Estimate(
         int nodes, int live, int fanout, double loss, bool usesFeedback, bool usesCoin, int k)
     {

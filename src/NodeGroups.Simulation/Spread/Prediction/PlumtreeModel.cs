@@ -1,11 +1,13 @@
-namespace NodeGroups.Protocol;
+using NodeGroups.Protocol;
+
+namespace NodeGroups.Simulation;
 
 /// <summary>
 /// Predicts the spread of a rumor under Plumtree, modelled as a shortest-path tree in a random regular graph.
 /// </summary>
 internal static class PlumtreeModel
 {
-    /// <inheritdoc cref="SpreadEstimate.Plumtree"/>
+    /// <inheritdoc cref="SpreadEstimates.Plumtree"/>
     public static SpreadEstimate Estimate(int nodes, int live, int links, double loss)
     {
         SpreadMath.Check(nodes, live, 0, loss);
