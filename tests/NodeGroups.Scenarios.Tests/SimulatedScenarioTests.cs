@@ -1,6 +1,5 @@
 using NodeGroups.Protocol;
 using NodeGroups.Simulation;
-using SimulationTests;
 
 namespace NodeGroups.Scenarios.Tests;
 
@@ -14,7 +13,7 @@ internal sealed class SimulatedScenarioTests
     public void Gossip_should_reach_every_node_in_spite_of_loss(
         [Values(1, 2, 3, 10, 100)] int count, [Values(0, 0.1, 0.3)] double loss)
     {
-        using Simulation.Simulation simulation = TestSimulation.Create(seed: 12);
+        using Simulation.Simulation simulation = new(seed: 12);
         SimulatedNode[] nodes = Start(simulation, count);
         simulation.Network.Loss = loss;
         simulation.Run(TimeSpan.FromSeconds(loss > 0 && count < 10 ? 10 : 0));
@@ -30,7 +29,7 @@ internal sealed class SimulatedScenarioTests
     [TestCase(0.3)]
     public void Gossip_should_reach_the_other_side_when_a_partition_heals(double loss)
     {
-        using Simulation.Simulation simulation = TestSimulation.Create(seed: 13);
+        using Simulation.Simulation simulation = new(seed: 13);
         SimulatedNode[] nodes = Start(simulation, 10);
         simulation.Network.Partition(nodes[..5], nodes[5..]);
         simulation.Network.Loss = loss;

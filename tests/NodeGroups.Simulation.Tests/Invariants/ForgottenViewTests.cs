@@ -11,7 +11,7 @@ public sealed class ForgottenViewTests
     [Test]
     public void Group_that_returns_should_not_count_as_a_gap()
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         simulation.AddNode("n0");
         SimulatedNode member = simulation.AddNode("n1");
         foreach (string name in new[] { "g", "h", "g" })
@@ -28,7 +28,7 @@ public sealed class ForgottenViewTests
     [Test]
     public void Defined_group_should_be_forgotten_with_its_definition()
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         Forgotten forgotten = new();
         simulation.Invariants.Add(forgotten);
         SimulatedNode node = simulation.AddNode("n0");

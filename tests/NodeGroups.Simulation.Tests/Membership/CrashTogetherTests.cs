@@ -10,7 +10,7 @@ public sealed class CrashTogetherTests
     public void Survivors_should_notice_soon_that_half_of_them_crashed(
         [Values(3, 4, 6)] int members, [Range(1, 5)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = [.. Enumerable.Range(0, members).Select(i => simulation.AddNode($"n{i}"))];
         simulation.RunUntil(() => AllSee(nodes, members), TimeSpan.FromMinutes(1));
         simulation.Run(TimeSpan.FromSeconds(3));

@@ -119,7 +119,7 @@ public sealed class ForeignClusterTests
     [Test]
     public void Halves_should_unite_after_they_have_forgotten_the_records_of_each_other()
     {
-        using Simulation simulation = TestSimulation.Create(1, new SimulationOptions
+        using Simulation simulation = new(1, new SimulationOptions
         {
             CheckInvariants = false,
             Membership = new() { TombstoneRetention = TimeSpan.FromMinutes(1) },
@@ -135,7 +135,7 @@ public sealed class ForeignClusterTests
         AssertCluster(nodes[1..]);
     }
 
-    private static Simulation Create() => TestSimulation.Create(1, new SimulationOptions { CheckInvariants = false });
+    private static Simulation Create() => new(1, new SimulationOptions { CheckInvariants = false });
 
     private static void AssertCluster(SimulatedNode[] nodes) => Assert.That(
         nodes.Select(node => node.All.View.Members.Select(member => member.Id)),

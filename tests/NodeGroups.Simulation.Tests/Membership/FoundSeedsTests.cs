@@ -17,7 +17,7 @@ public sealed class FoundSeedsTests
     {
         for (ulong seed = 1; seed <= 8; seed++)
         {
-            using Simulation simulation = TestSimulation.Create(seed);
+            using Simulation simulation = new(seed);
             DeterministicRandom random = simulation.CreateRandom("delays");
             for (int i = 0; i < count; i++)
             {
@@ -34,7 +34,7 @@ public sealed class FoundSeedsTests
     [Test]
     public void Node_for_which_nothing_is_found_should_not_start_a_cluster()
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         SimulatedNode node = simulation.AddNode("n0", own => own with { Seeds = [], AwaitsSeeds = true });
         simulation.Run(TimeSpan.FromMinutes(10));
         Assert.That(node.HasJoined, Is.False);

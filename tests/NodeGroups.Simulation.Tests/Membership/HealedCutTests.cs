@@ -63,7 +63,7 @@ public sealed class HealedCutTests
     }
 
     private static Simulation Create(int seed) =>
-        TestSimulation.Create((ulong)seed, new SimulationOptions { CheckInvariants = false });
+        new Simulation((ulong)seed, new SimulationOptions { CheckInvariants = false });
 
     private static SimulatedNode[] StartAndRest(Simulation simulation, int count)
     {

@@ -10,7 +10,7 @@ public sealed class LateJoinTests
     public void New_members_should_get_the_messages_of_the_last_minute_at_once([Values(30, 90, 110, 300)] int count)
     {
         const int Messages = 11;
-        using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(1, new SimulationOptions { CheckInvariants = false });
         SimulatedNode[] nodes = [.. Enumerable.Range(0, count).Select(i => simulation.AddNode($"n{i}"))];
         simulation.Run(TimeSpan.FromSeconds(30));
         for (int i = 0; i < Messages; i++)
@@ -36,7 +36,7 @@ public sealed class LateJoinTests
     [Sweep(HasDistinctCases = true)]
     public void Kill_right_after_a_join_should_be_known_to_all_within_half_a_second(int joining, double seconds)
     {
-        using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(1, new SimulationOptions { CheckInvariants = false });
         SimulatedNode[] old = [.. Enumerable.Range(0, 80).Select(i => simulation.AddNode($"old-{i}"))];
         simulation.Run(TimeSpan.FromSeconds(30));
         SimulatedNode[] late = [.. Enumerable.Range(0, joining).Select(i => simulation.AddNode($"late-{i}"))];
@@ -54,7 +54,7 @@ public sealed class LateJoinTests
     [Category("Slow")]
     public void Replacement_by_quarters_should_delay_neither_a_message_nor_the_news_of_a_silent_crash()
     {
-        using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(1, new SimulationOptions { CheckInvariants = false });
         SimulatedNode seed = simulation.AddNode("seed");
         SimulatedNode[] old = [.. Enumerable.Range(0, 108).Select(i => simulation.AddNode($"old-{i}"))];
         simulation.Run(TimeSpan.FromSeconds(30));

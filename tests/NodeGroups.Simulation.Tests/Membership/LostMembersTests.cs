@@ -16,7 +16,7 @@ public sealed class LostMembersTests
     public void Halves_without_a_seed_node_should_unite_within_the_rejoin_interval_after_a_cut_of_an_hour(
         [Values(1, 2, 10)] int half, [Range(1, 6)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, 1 + (2 * half));
         nodes[0].Crash();
         simulation.Run(TimeSpan.FromSeconds(10));
@@ -33,7 +33,7 @@ public sealed class LostMembersTests
     [TestCase(60, 30)]
     public void Search_should_cost_a_fixed_number_of_messages_however_many_are_lost(int count, int lost)
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         Contacts contacts = new();
         simulation.Invariants.Add(contacts);
         SimulatedNode[] nodes = TestNodes.Start(simulation, count);

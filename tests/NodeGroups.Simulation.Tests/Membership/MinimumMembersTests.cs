@@ -18,7 +18,7 @@ public sealed class MinimumMembersTests
     {
         for (int cut = 0; cut < 1 << (count - 1); cut++)
         {
-            using Simulation simulation = TestSimulation.Create((ulong)cut + 1);
+            using Simulation simulation = new((ulong)cut + 1);
             DeterministicRandom random = simulation.CreateRandom("delays");
             NodeAddress[] seeds =
                 [.. Enumerable.Range(0, count).Select(place => new NodeAddress($"10.0.0.{place}", 7400))];

@@ -11,7 +11,7 @@ public sealed class OldNewsTests
     public void Death_should_be_taken_back_at_once_where_the_objection_was_missed(
         [Values(5, 30)] int count, [Values(2, 4, 5)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, count);
         SimulatedNode accused = nodes[^2];
         SimulatedNode deaf = nodes[^1];
@@ -31,7 +31,7 @@ public sealed class OldNewsTests
     public void Members_that_reach_each_other_only_through_others_should_not_be_missed_for_long(
         [Range(1, 3)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, 10);
         simulation.Run(TimeSpan.FromSeconds(5));
         DeterministicRandom random = simulation.CreateRandom("pairs");
@@ -58,7 +58,7 @@ public sealed class OldNewsTests
     [Soak]
     public void Member_whose_groups_changed_a_million_times_while_it_was_cut_off_should_return()
     {
-        using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(1, new SimulationOptions { CheckInvariants = false });
         SimulatedNode[] nodes = TestNodes.Start(simulation, 3);
         simulation.Network.Partition([nodes[2]], nodes[..2]);
         simulation.RunUntil(() => !nodes[0].All.View.Contains(nodes[2].Id), TimeSpan.FromMinutes(1));
@@ -80,7 +80,7 @@ public sealed class OldNewsTests
     public void Restarted_process_should_not_see_its_predecessor([Range(1, 3)] int seed)
     {
         using Simulation simulation =
-            TestSimulation.Create((ulong)seed, new SimulationOptions { EvidenceSignals = false });
+            new((ulong)seed, new SimulationOptions { EvidenceSignals = false });
         SimulatedNode[] nodes = TestNodes.Start(simulation, 8);
         SimulatedNode restarted = nodes[6];
         simulation.Run(TimeSpan.FromSeconds(5));
@@ -105,7 +105,7 @@ public sealed class OldNewsTests
     public void Survivors_should_soon_find_those_that_started_again_together(
         [Range(1, 3)] int seed, [Values(0.05, 5)] double absence)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, 12);
         simulation.Run(TimeSpan.FromSeconds(5));
         foreach (SimulatedNode node in nodes[..10])

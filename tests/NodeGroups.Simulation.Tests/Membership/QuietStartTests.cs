@@ -18,7 +18,7 @@ public sealed class QuietStartTests
     public void Quiet_joining_nodes_should_be_in_every_view_as_soon_as_they_are_introduced(
         [Range(1, 8)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         Launch(simulation, QuietLimit);
         Introduce(simulation);
         simulation.Run(TimeSpan.FromMilliseconds(100));
@@ -29,7 +29,7 @@ public sealed class QuietStartTests
     [Test]
     public void Introduction_should_name_all_groups_that_a_joining_node_has_joined_before([Range(1, 4)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         Launch(simulation, QuietLimit);
         GroupName[] more = [new("second"), new("third")];
         SimulatedNode last = simulation.Nodes[^1];
@@ -46,8 +46,8 @@ public sealed class QuietStartTests
     [Test]
     public void Quiet_joining_nodes_should_cost_a_fifth_of_the_messages()
     {
-        using Simulation loud = TestSimulation.Create(seed: 1);
-        using Simulation quiet = TestSimulation.Create(seed: 1);
+        using Simulation loud = new(seed: 1);
+        using Simulation quiet = new(seed: 1);
         Launch(loud, TimeSpan.Zero);
         Launch(quiet, QuietLimit);
         Introduce(quiet);
@@ -57,7 +57,7 @@ public sealed class QuietStartTests
     [Test]
     public void Quiet_joining_nodes_should_see_later_ones_within_a_second([Range(1, 4)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         Launch(simulation, QuietLimit);
         simulation.Run(TimeSpan.FromSeconds(1.5));
         Assert.That(
@@ -67,7 +67,7 @@ public sealed class QuietStartTests
     [Test]
     public void Quiet_joining_nodes_should_introduce_themselves_when_no_other_node_does([Range(1, 4)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         Launch(simulation, TimeSpan.FromSeconds(3));
         simulation.Run(TimeSpan.FromSeconds(15));
         Assert.That(Members(simulation, GroupName.All), Has.All.EqualTo(Old + Newcomers));
@@ -77,7 +77,7 @@ public sealed class QuietStartTests
     [Test]
     public void Rumor_should_reach_joining_nodes_that_its_origin_does_not_know([Range(1, 4)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         Launch(simulation, QuietLimit);
         simulation.Nodes[Old - 1].All.Gossip("news", "early");
         simulation.Run(Step);
@@ -89,7 +89,7 @@ public sealed class QuietStartTests
     [Test]
     public void Joining_nodes_should_suspect_no_member_while_their_machine_is_busy([Range(1, 4)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         Launch(simulation, QuietLimit);
         Introduce(simulation);
         simulation.Network.Latency = new Latency(TimeSpan.FromMilliseconds(700), TimeSpan.FromMilliseconds(100));

@@ -13,7 +13,7 @@ public sealed class RollingRestartTests
     public void Members_that_left_should_never_be_reported_as_failed(int seed, int age)
     {
         using Simulation simulation =
-            TestSimulation.Create((ulong)seed, new SimulationOptions { CheckInvariants = false });
+            new((ulong)seed, new SimulationOptions { CheckInvariants = false });
         Failures failures = new();
         simulation.Invariants.Add(failures);
         simulation.AddNode("first");

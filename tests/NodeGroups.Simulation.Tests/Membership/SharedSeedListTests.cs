@@ -16,7 +16,7 @@ public sealed class SharedSeedListTests
     {
         for (int seeds = 1; seeds < 1 << count; seeds++)
         {
-            using Simulation simulation = TestSimulation.Create((ulong)seeds);
+            using Simulation simulation = new((ulong)seeds);
             NodeAddress[] list = [.. Enumerable.Range(0, count)
                 .Where(place => (seeds & (1 << place)) != 0)
                 .Select(place => new NodeAddress($"10.0.0.{place}", 7400))];

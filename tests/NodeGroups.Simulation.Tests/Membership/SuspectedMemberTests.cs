@@ -11,7 +11,7 @@ public sealed class SuspectedMemberTests
     public void Silent_member_should_have_the_configured_time_to_object(
         [Values(2, 3, 10, 30)] int count, [Range(1, 3)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, count);
         NodeId silent = nodes[^1].Id;
         simulation.Network.Partition(nodes[..^1], nodes[^1..]);

@@ -12,7 +12,7 @@ public sealed class TombstoneTests
     [Test]
     public void Ended_processes_should_be_forgotten_by_all_after_the_retention()
     {
-        using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { Membership = Forgetful });
+        using Simulation simulation = new(1, new SimulationOptions { Membership = Forgetful });
         SimulatedNode[] nodes = TestNodes.Start(simulation, 10);
         for (int i = 0; i < 20; i++)
         {
@@ -29,7 +29,7 @@ public sealed class TombstoneTests
     [Test]
     public void Join_should_cost_the_same_however_many_have_left()
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         SyncBytes syncs = new();
         simulation.Invariants.Add(syncs);
         TestNodes.Start(simulation, 5);
@@ -60,7 +60,7 @@ public sealed class TombstoneTests
     public void Cut_longer_than_the_retention_should_heal_without_a_seed_node(int count, int seed)
     {
         using Simulation simulation =
-            TestSimulation.Create((ulong)seed, new SimulationOptions { Membership = Forgetful });
+            new((ulong)seed, new SimulationOptions { Membership = Forgetful });
         SimulatedNode[] nodes = TestNodes.Start(simulation, count + 1);
         nodes[0].Crash();
         simulation.Run(TimeSpan.FromSeconds(10));

@@ -12,7 +12,7 @@ public sealed class OldRumorTests
     [Test]
     public void Rumor_whose_readers_crash_and_restart_should_reach_no_member_after_its_retention([Range(1, 3)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = TestNodes.Start(simulation, 6);
         DeterministicRandom random = simulation.CreateRandom("crashes");
         int crashes = 0;
@@ -38,7 +38,7 @@ public sealed class OldRumorTests
     [Test]
     public void Joining_nodes_should_not_hand_an_old_rumor_on_to_later_ones()
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         List<SimulatedNode> nodes = [.. TestNodes.Start(simulation, 5)];
         MonotonicTime published = simulation.Now;
         nodes[0].All.Gossip("order", "restart all workers");
@@ -57,7 +57,7 @@ public sealed class OldRumorTests
     [Test]
     public void Process_that_was_suspended_should_not_hand_on_what_waited_for_it()
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         SimulatedNode[] nodes = TestNodes.Start(simulation, 4);
         nodes[3].Pause();
         nodes[0].All.Gossip("order", "restart all workers");
@@ -74,7 +74,7 @@ public sealed class OldRumorTests
     [Test]
     public void Node_that_was_away_should_not_get_a_rumor_twice([Values] bool isPaused)
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         List<SimulatedNode> nodes = [.. TestNodes.Start(simulation, 6)];
         SimulatedNode away = nodes[5];
         nodes[0].All.Gossip("order", "once");

@@ -14,7 +14,7 @@ public sealed class OutrunMemberTests
     public void A_fast_publisher_should_wait_for_members_that_still_fetch_rumors(
         [Values("broadcast", "push", "ring", "tree")] string strategy)
     {
-        using Simulation simulation = TestSimulation.Create(3, new SimulationOptions
+        using Simulation simulation = new(3, new SimulationOptions
         {
             Strategy = new GroupGossipOptions(GossipStrategies.FromName(strategy)!, Fanout.Constant(4)),
             Gossip = new GossipSettings { RetainedRumorsLimit = 1024, WindowSize = 1024 },

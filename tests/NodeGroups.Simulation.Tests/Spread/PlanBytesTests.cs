@@ -50,7 +50,7 @@ public sealed class PlanBytesTests
     public void Chunks_of_a_large_payload_should_cost_what_is_planned(int nodes, double loss)
     {
         const int payload = 300_000;
-        using Simulation simulation = TestSimulation.Create(7);
+        using Simulation simulation = new(7);
         simulation.Network.Latency = Latency.Lan;
         simulation.AddJoinedNodes(Enumerable.Range(0, nodes).Select(i => $"n{i}"));
         simulation.Run(TimeSpan.FromSeconds(10));

@@ -9,7 +9,7 @@ public sealed class AutoConditionsTests
     [TestCase(0.2, 0.1, 0.3)]
     public void Nodes_should_measure_the_loss_that_there_is(double loss, double least, double most)
     {
-        using Simulation simulation = TestSimulation.Create(7);
+        using Simulation simulation = new(7);
         SimulatedNode[] nodes = [.. Enumerable.Range(0, 8).Select(i => simulation.AddNode($"n{i}"))];
         simulation.RunUntil(() => nodes.All(n => n.All.View.Members.Count == 8), TimeSpan.FromMinutes(1));
         simulation.Network.Loss = loss;

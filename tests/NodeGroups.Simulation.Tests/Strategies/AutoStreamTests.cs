@@ -41,7 +41,7 @@ public sealed class AutoStreamTests
 
     private static (SimulatedNode Publisher, int Published) Stream(int members, int bytes, int perSecond, double loss)
     {
-        using Simulation simulation = TestSimulation.Create(seed: 5, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(seed: 5, new SimulationOptions { CheckInvariants = false });
         SimulatedNode[] nodes = [.. simulation.AddJoinedNodes(Enumerable.Range(0, members).Select(i => $"n{i}"))];
         simulation.Network.Loss = loss;
         simulation.Run(TimeSpan.FromMinutes(loss > 0 ? 6 : 0.2));

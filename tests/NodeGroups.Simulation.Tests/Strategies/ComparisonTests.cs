@@ -13,7 +13,7 @@ public sealed class ComparisonTests
     [Test]
     public void Joining_node_should_compare_by_itself_and_cost_the_others_little()
     {
-        using Simulation simulation = TestSimulation.Create(1);
+        using Simulation simulation = new(1);
         Digests digests = new();
         simulation.Invariants.Add(digests);
         GroupName[] groups = [.. Enumerable.Range(0, 20).Select(i => new GroupName($"g{i}"))];
@@ -39,7 +39,7 @@ public sealed class ComparisonTests
     [Test]
     public void Merged_clusters_should_count_nothing_as_lost_that_was_before_their_time([Values(1, 2)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = StartTwoClusters(simulation);
         PublishMany(simulation);
         simulation.Run(62 * Second);
@@ -56,7 +56,7 @@ public sealed class ComparisonTests
     [Test]
     public void Old_messages_should_not_count_as_lost_when_new_ones_come_while_clusters_merge([Range(1, 3)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         StartTwoClusters(simulation);
         PublishMany(simulation);
         simulation.Run(62 * Second);
@@ -74,7 +74,7 @@ public sealed class ComparisonTests
     [Test]
     public void New_nodes_that_have_found_each_other_first_should_count_no_old_message_as_lost([Range(1, 3)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] running = StartCluster(simulation);
         simulation.Run(5 * Second);
         running[1].Group(Orders).Gossip("order", "expires");
@@ -92,7 +92,7 @@ public sealed class ComparisonTests
     [Test]
     public void Member_that_was_cut_off_should_count_its_loss_though_the_origin_is_silent([Range(1, 4)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = [.. simulation.AddJoinedNodes(Enumerable.Range(0, 5).Select(i => $"n{i}"))];
         simulation.Run(5 * Second);
         nodes[1].All.Gossip("news", "before");
@@ -113,7 +113,7 @@ public sealed class ComparisonTests
     [Test]
     public void Sides_of_a_cut_should_exchange_what_is_retained_at_once([Range(1, 3)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = [.. simulation.AddJoinedNodes(Enumerable.Range(0, 9).Select(i => $"n{i}"))];
         simulation.Run(5 * Second);
         simulation.Network.Partition(nodes[..4], nodes[4..]);

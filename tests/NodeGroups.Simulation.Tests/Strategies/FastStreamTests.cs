@@ -17,7 +17,7 @@ public sealed class FastStreamTests
         [Values(0, 0.1)] double loss,
         [Values] bool areDead)
     {
-        using Simulation simulation = TestSimulation.Create(7, new SimulationOptions
+        using Simulation simulation = new(7, new SimulationOptions
         {
             Strategy = new GroupGossipOptions(GossipStrategies.FromName(strategy)!, Fanout.Constant(5)),
         });
@@ -50,7 +50,7 @@ public sealed class FastStreamTests
         [Values(0, 0.05)] double loss)
     {
         const int Published = 9_000;
-        using Simulation simulation = TestSimulation.Create(9, new SimulationOptions
+        using Simulation simulation = new(9, new SimulationOptions
         {
             Strategy = new GroupGossipOptions(GossipStrategies.FromName(strategy)!, Fanout.Constant(3)),
             Gossip = new GossipSettings { RetainedRumorsLimit = 2048 },
@@ -79,7 +79,7 @@ public sealed class FastStreamTests
     [Sweep(IsLastCostly = true)]
     public void Few_rumors_should_be_announced(string strategy)
     {
-        using Simulation simulation = TestSimulation.Create(8, new SimulationOptions
+        using Simulation simulation = new(8, new SimulationOptions
         {
             Strategy = new GroupGossipOptions(GossipStrategies.FromName(strategy)!, Fanout.Constant(5)),
         });

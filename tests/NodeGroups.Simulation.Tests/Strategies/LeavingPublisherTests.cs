@@ -21,7 +21,7 @@ public sealed class LeavingPublisherTests
         [Values(FirstWindow, FirstWindow + 2)] int rumorCount)
     {
         GroupGossipOptions options = new(promise.Strategy, Fanout.Constant(5));
-        using Simulation simulation = TestSimulation.Create(3);
+        using Simulation simulation = new(3);
         IReadOnlyList<SimulatedNode> nodes = simulation.AddJoinedNodes(Enumerable.Range(0, 20).Select(i => $"n{i}"));
         SimulatedGroup[] groups = [.. nodes.Select(node => node.Join(s_group, options))];
         simulation.Run(TimeSpan.FromSeconds(5));

@@ -16,7 +16,7 @@ public sealed class RepublishingTests
     {
         const int generations = 20;
         SimulationOptions options = new() { Strategy = new GroupGossipOptions(promise.Strategy, Fanout.Log(2)) };
-        using Simulation simulation = TestSimulation.Create(seed: 80, options);
+        using Simulation simulation = new(seed: 80, options);
         SimulatedNode[] nodes = [.. simulation.AddJoinedNodes(["a", "b", "c"])];
         simulation.RunUntil(() => nodes.All(n => n.All.View.Members.Count == 3), TimeSpan.FromMinutes(1));
         int[] versions = new int[3];

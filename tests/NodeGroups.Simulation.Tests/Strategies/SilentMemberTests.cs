@@ -15,7 +15,7 @@ public sealed class SilentMemberTests
     public void A_silent_member_should_not_slow_the_others(StrategyPromise promise)
     {
         SimulationOptions options = new() { Strategy = new GroupGossipOptions(promise.Strategy, Fanout.Log(2)) };
-        using Simulation simulation = TestSimulation.Create(seed: 21, options);
+        using Simulation simulation = new(seed: 21, options);
         SimulatedNode[] nodes = [.. Enumerable.Range(0, 30).Select(i => simulation.AddNode($"n{i}"))];
         simulation.RunUntil(() => nodes.All(n => n.All.View.Members.Count == 30), TimeSpan.FromMinutes(1));
         for (int i = 0; i < 20; i++)
@@ -46,7 +46,7 @@ public sealed class SilentMemberTests
     [Test]
     public void Who_misses_rumors_behind_a_silent_member_should_not_wait_as_in_a_slow_moment_long_ago()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 1);
+        using Simulation simulation = new(seed: 1);
         SimulatedNode[] nodes = [.. simulation.AddJoinedNodes(Enumerable.Range(0, 50).Select(i => $"n{i}"))];
         simulation.Run(TimeSpan.FromSeconds(5));
         simulation.Network.Latency = new Latency(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(50));

@@ -8,7 +8,7 @@ public sealed class SlowReceiverTests
     [Test]
     public void Publishers_should_wait_for_the_slowest_reader_and_lose_nothing()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 11);
+        using Simulation simulation = new(seed: 11);
         SimulatedNode[] nodes = [.. Enumerable.Range(0, 10).Select(i => simulation.AddNode($"n{i}"))];
         simulation.RunUntil(() => nodes.All(n => n.All.View.Members.Count == 10), TimeSpan.FromMinutes(1));
         nodes[4].Execute(new SetReaderPressure(NodeGroups.GroupName.All, true));

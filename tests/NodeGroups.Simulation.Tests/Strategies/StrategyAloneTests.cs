@@ -22,7 +22,7 @@ public sealed class StrategyAloneTests
     public void Alone_a_strategy_should_send_and_miss_no_more_than_its_theory(
         [ValueSource(nameof(Promises))] StrategyPromise promise)
     {
-        using Simulation simulation = TestSimulation.Create(74, new SimulationOptions
+        using Simulation simulation = new(74, new SimulationOptions
         {
             Gossip = NoEarlyRepair,
             Strategy = new GroupGossipOptions(promise.Strategy, Fanout.Constant(5)),

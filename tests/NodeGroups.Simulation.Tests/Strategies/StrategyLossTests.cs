@@ -25,7 +25,7 @@ public sealed class StrategyLossTests
     private static void Run(StrategyPromise promise, int rumors)
     {
         GossipSettings settings = new();
-        using Simulation simulation = TestSimulation.Create(85, new SimulationOptions
+        using Simulation simulation = new(85, new SimulationOptions
         {
             Gossip = settings,
             Strategy = new GroupGossipOptions(promise.Strategy, Fanout.Constant(5)),

@@ -54,7 +54,7 @@ public sealed class StrategyNewcomerTests
     private static Simulation Start(
         StrategyPromise promise, GossipSettings settings, out IReadOnlyList<SimulatedNode> nodes)
     {
-        Simulation simulation = TestSimulation.Create(86, new SimulationOptions
+        Simulation simulation = new(86, new SimulationOptions
         {
             Gossip = settings,
             Strategy = new GroupGossipOptions(promise.Strategy, Fanout.Log(2)),

@@ -64,6 +64,6 @@ public sealed class BusyNodeTests
 
     [Test]
     public void A_negative_time_per_frame_should_be_refused() => Assert.That(
-        static () => TestSimulation.Create(1, new SimulationOptions { TimePerFrame = TimeSpan.FromTicks(-1) }),
+        static () => new Simulation(1, new SimulationOptions { TimePerFrame = TimeSpan.FromTicks(-1) }),
         Throws.TypeOf<ArgumentOutOfRangeException>());
 }

@@ -7,7 +7,7 @@ internal sealed class StreamCluster : IDisposable
 {
     public StreamCluster(int count, SimulationOptions? options = null, ulong seed = 1)
     {
-        Simulation = TestSimulation.Create(seed, options);
+        Simulation = new Simulation(seed, options);
         Nodes = [.. Simulation.AddJoinedNodes(Enumerable.Range(0, count).Select(static i => $"n{i}"))];
         Run(5);
     }

@@ -11,7 +11,7 @@ public sealed class VeryLargeGroupTests
     [Category("Slow")]
     public void Publisher_should_wait_for_the_receipts_of_a_few_members_and_lose_nothing()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 1, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(seed: 1, new SimulationOptions { CheckInvariants = false });
         IReadOnlyList<SimulatedNode> nodes = simulation.AddJoinedNodes(Enumerable.Range(0, 260).Select(i => $"n{i}"));
         simulation.Run(TimeSpan.FromSeconds(2));
         SimulatedNode publisher = nodes[7];

@@ -14,7 +14,7 @@ internal sealed class LargeCluster : IDisposable
 
     public LargeCluster(ulong seed, int count, GossipSettings? settings = null)
     {
-        Simulation = TestSimulation.Create(seed, new SimulationOptions { Gossip = settings ?? new GossipSettings() });
+        Simulation = new Simulation(seed, new SimulationOptions { Gossip = settings ?? new GossipSettings() });
         _random = Simulation.CreateRandom("payload");
         Nodes = [.. Enumerable.Range(0, count).Select(i => Simulation.AddNode($"n{i}"))];
         Simulation.RunUntil(() => Nodes.All(n => n.All.View.Members.Count == count), Limit);

@@ -9,7 +9,7 @@ public sealed class ConnectionTests
     [Test]
     public void Connections_should_open_once_and_end_with_their_process()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 1);
+        using Simulation simulation = new(seed: 1);
         SimulatedNode[] nodes = TestNodes.Start(simulation, 4);
         simulation.Run(TimeSpan.FromMinutes(10));
         Assert.That(simulation.Coverage.ConnectionsOpened, Is.EqualTo(6));
@@ -22,7 +22,7 @@ public sealed class ConnectionTests
     [Test]
     public void Connections_of_calls_should_close_soon_beyond_32_and_the_others_after_five_minutes()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 1, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(seed: 1, new SimulationOptions { CheckInvariants = false });
         SimulatedNode[] nodes = TestNodes.Start(simulation, 50);
         Array.ForEach(nodes, node => nodes[1].Call(node, "any"));
         List<int> counts = [];

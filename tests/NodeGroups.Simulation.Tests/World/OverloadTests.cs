@@ -14,7 +14,7 @@ public sealed class OverloadTests
     [Category("Slow")]
     public void Cluster_should_settle_after_its_process_was_suspended_for_two_seconds()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 1, new SimulationOptions { CheckInvariants = false });
+        using Simulation simulation = new(seed: 1, new SimulationOptions { CheckInvariants = false });
         simulation.AddJoinedNodes(Enumerable.Range(0, Nodes).Select(i => $"n{i}"));
         simulation.Run(TimeSpan.FromSeconds(5));
         Carry(simulation, backlog: 2 * MessagesPerSecond, TimeSpan.FromSeconds(18));

@@ -12,7 +12,7 @@ public sealed class ScenarioTests
     [Test]
     public void Nodes_should_find_each_other_through_the_first()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 1);
+        using Simulation simulation = new(seed: 1);
         SimulatedNode[] nodes = Add(simulation, 10);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         Assert.That(nodes.All(n => n.HasJoined), Is.True);
@@ -23,7 +23,7 @@ public sealed class ScenarioTests
     [Test]
     public void A_partition_should_heal_by_itself()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 42);
+        using Simulation simulation = new(seed: 42);
         SimulatedNode[] nodes = Add(simulation, 20);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         simulation.Network.Loss = 0.05;
@@ -39,7 +39,7 @@ public sealed class ScenarioTests
     public void Members_that_never_lost_contact_should_not_die_for_each_other_when_a_partition_heals(
         [Range(1, 4)] int seed)
     {
-        using Simulation simulation = TestSimulation.Create((ulong)seed);
+        using Simulation simulation = new((ulong)seed);
         SimulatedNode[] nodes = Add(simulation, 4);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         simulation.Run(TimeSpan.FromSeconds(5));
@@ -58,7 +58,7 @@ public sealed class ScenarioTests
     public void A_crashed_node_should_leave_every_view(bool evidence)
     {
         using Simulation simulation =
-            TestSimulation.Create(seed: 3, new SimulationOptions { EvidenceSignals = evidence });
+            new(seed: 3, new SimulationOptions { EvidenceSignals = evidence });
         SimulatedNode[] nodes = Add(simulation, 8);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         MonotonicTime crash = simulation.Now;
@@ -72,7 +72,7 @@ public sealed class ScenarioTests
     [Test]
     public void A_restarted_node_should_have_another_id()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 4);
+        using Simulation simulation = new(seed: 4);
         SimulatedNode[] nodes = Add(simulation, 5);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         NodeId old = nodes[2].Id;
@@ -85,7 +85,7 @@ public sealed class ScenarioTests
     [Test]
     public void A_node_that_leaves_should_be_gone_without_suspicion()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 5);
+        using Simulation simulation = new(seed: 5);
         SimulatedNode[] nodes = Add(simulation, 5);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         nodes[1].LeaveCluster();
@@ -97,7 +97,7 @@ public sealed class ScenarioTests
     [Test]
     public void A_pause_should_end_in_a_full_view()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 6, new SimulationOptions { EvidenceSignals = false });
+        using Simulation simulation = new(seed: 6, new SimulationOptions { EvidenceSignals = false });
         SimulatedNode[] nodes = Add(simulation, 6);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         nodes[4].Pause();
@@ -111,7 +111,7 @@ public sealed class ScenarioTests
     [Test]
     public void Rumors_should_reach_every_member_once_in_spite_of_loss_and_duplication()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 7);
+        using Simulation simulation = new(seed: 7);
         SimulatedNode[] nodes = Add(simulation, 12);
         SimulatedNode[] members = nodes[..8];
         foreach (SimulatedNode node in members)
@@ -137,7 +137,7 @@ public sealed class ScenarioTests
     [Test]
     public void Calls_should_end_as_replied_failed_unknown_or_unreachable()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 8);
+        using Simulation simulation = new(seed: 8);
         SimulatedNode[] nodes = Add(simulation, 3);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         nodes[1].Handle("shout", a => Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(a.Span) + "!"));
@@ -160,7 +160,7 @@ public sealed class ScenarioTests
     [Test]
     public void Held_frames_should_arrive_in_one_burst_and_do_no_harm()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 9, new SimulationOptions { EvidenceSignals = false });
+        using Simulation simulation = new(seed: 9, new SimulationOptions { EvidenceSignals = false });
         SimulatedNode[] nodes = Add(simulation, 6);
         simulation.RunUntil(() => AllSeeAll(nodes), Limit);
         foreach (SimulatedNode node in nodes[1..])
@@ -184,7 +184,7 @@ public sealed class ScenarioTests
 
         static (ulong Hash, long Events) RunFifty(ulong seed)
         {
-            using Simulation simulation = TestSimulation.Create(seed);
+            using Simulation simulation = new(seed);
             SimulatedNode[] nodes = Add(simulation, 50);
             simulation.Network.Loss = 0.1;
             simulation.Run(TimeSpan.FromSeconds(3));
@@ -203,7 +203,7 @@ public sealed class ScenarioTests
     [Test]
     public void A_timeout_should_report_seed_time_and_last_lines()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 77);
+        using Simulation simulation = new(seed: 77);
         Add(simulation, 2);
         Assert.That(
             () => simulation.RunUntil(() => false, TimeSpan.FromSeconds(2)),
@@ -214,7 +214,7 @@ public sealed class ScenarioTests
     [Test]
     public void A_broken_invariant_should_stop_the_run_and_name_itself()
     {
-        using Simulation simulation = TestSimulation.Create(seed: 78);
+        using Simulation simulation = new(seed: 78);
         simulation.Invariants.Add(new NoSecondSecond());
         simulation.AddNode("alone");
         Assert.That(

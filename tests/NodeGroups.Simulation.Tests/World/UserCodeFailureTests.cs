@@ -41,7 +41,7 @@ internal sealed class UserCodeFailureTests
             Strategy = new GroupGossipOptions(CreateStrategy(part, thrown), CreateFanout(part, thrown)),
             CheckInvariants = checksInvariants,
         };
-        using Simulation simulation = TestSimulation.Create(seed: 1, options);
+        using Simulation simulation = new(seed: 1, options);
 
         InvariantViolationException failure = Assert.Throws<InvariantViolationException>(() =>
         {
@@ -62,7 +62,7 @@ internal sealed class UserCodeFailureTests
     public void Strategy_that_throws_should_fail_the_run_although_its_node_crashes_at_once()
     {
         InvalidDataException thrown = new();
-        using Simulation simulation = TestSimulation.Create(seed: 1);
+        using Simulation simulation = new(seed: 1);
         SimulatedNode node = simulation.AddNode("a");
         SimulatedGroup group =
             node.Join("orders", new GroupGossipOptions(CreateStrategy(StrategyPart.OnRumor, thrown), Fanout.Log()));
@@ -75,7 +75,7 @@ internal sealed class UserCodeFailureTests
     public void Strategy_that_throws_inside_a_handler_should_fail_the_run()
     {
         InvalidDataException thrown = new();
-        using Simulation simulation = TestSimulation.Create(seed: 1);
+        using Simulation simulation = new(seed: 1);
         IReadOnlyList<SimulatedNode> nodes = simulation.AddJoinedNodes(["a", "b"]);
         nodes[1].Handle("join", argument =>
         {
@@ -91,7 +91,7 @@ internal sealed class UserCodeFailureTests
     public void Callback_that_throws_should_fail_the_run_with_its_own_exception([Values] Callback callback)
     {
         InvalidDataException thrown = new();
-        using Simulation simulation = TestSimulation.Create(seed: 1);
+        using Simulation simulation = new(seed: 1);
 
         Assert.That(Run, Throws.Exception.SameAs(thrown));
         Assert.That(thrown.StackTrace, Does.Contain($".{nameof(Throw)}("));
@@ -131,7 +131,7 @@ internal sealed class UserCodeFailureTests
     public void Handler_that_throws_should_fail_its_call_and_leave_its_stack_trace_in_the_transcript()
     {
         using StringWriter transcript = new();
-        using Simulation simulation = TestSimulation.Create(1, new SimulationOptions { TranscriptSink = transcript });
+        using Simulation simulation = new(1, new SimulationOptions { TranscriptSink = transcript });
         IReadOnlyList<SimulatedNode> nodes = simulation.AddJoinedNodes(["a", "b"]);
         nodes[1].Handle("order", _ => new byte[Throw(new InvalidDataException("No stock."))]);
 

@@ -141,7 +141,7 @@ public sealed class ModelAgainstClusterTests
 
     private static Simulation Cluster(GossipStrategy strategy, int nodes, GossipSettings gossip, ulong seed = 11)
     {
-        Simulation simulation = TestSimulation.Create(seed, new SimulationOptions
+        Simulation simulation = new(seed, new SimulationOptions
         {
             Strategy = GroupGossipOptions.Default with { Strategy = strategy },
             Gossip = gossip,
