@@ -93,8 +93,7 @@ static async Task<int> ReceiveAsync(ISubscription<int> subscription, Cancellatio
 
 (long Delivered, ulong Hash) RunInSimulator(int count)
 {
-    // With UseRuns, simulated nodes batch their rumors and wait for receipts, as real nodes do.
-    SimulationOptions options = new() { Strategy = new GroupGossipOptions(strategy, Fanout.Log()), UseRuns = true };
+    SimulationOptions options = new() { Strategy = new GroupGossipOptions(strategy, Fanout.Log()) };
     using Simulation simulation = new(seed: 7, options);
     SimulatedNode[] nodes = [.. Enumerable.Range(0, count).Select(i => simulation.AddNode($"n{i}"))];
     simulation.RunUntil(() => nodes.All(n => n.All.View.Members.Count == count), limit: TimeSpan.FromMinutes(2));
