@@ -18,7 +18,8 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
         {
             Serve(transfer, from.Id, pull, now);
         }
-        else if (pull.Waits && (transfer is not null || group.TryExpect(from.Id, pull.Origin, pull.Sequence, now)))
+        else if (pull.IsForArrivingChunks
+            && (transfer is not null || group.TryExpect(from.Id, pull.Origin, pull.Sequence, now)))
         {
             if (_earlyPulls.Count >= EarlyPullLimit)
             {
@@ -27,7 +28,7 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
 
             _earlyPulls.Add((from.Id, pull));
         }
-        else if (pull.Chunks.Count > 0)
+        else if (!pull.IsClaim)
         {
             SendDigest(from, pull, []);
         }
@@ -46,7 +47,7 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
         }
 
         transfer.LastPull = now;
-        if (!pull.Waits && pull.Chunks.Count > 0)
+        if (pull.IsForHeldChunks)
         {
             SendDigest(members[index], pull, transfer.Offers.ToWords(to, members, now));
         }
@@ -55,16 +56,14 @@ internal sealed class ChunkServer(ITransferGroup group, NodeCounters counters, I
         {
             if (chunk >= transfer.Description.ChunkCount)
             {
-                // The index after the last chunk is a liveness query, to which the digest was the reply; see
-                // SilentParents.
-                counters.MessagesDropped += pull.Waits || chunk > transfer.Description.ChunkCount ? 1 : 0;
+                counters.MessagesDropped += pull.IsListingQuery(chunk, transfer.Description.ChunkCount) ? 0 : 1;
             }
-            else if (pull.Waits
+            else if (pull.IsForArrivingChunks
                 ? transfer.Chunks.Held.Has(chunk) : transfer.Offers.Includes(chunk, to, members, now))
             {
                 Send(transfer, chunk, to, now);
             }
-            else if (pull.Waits && !transfer.Offers.TryWait(to, chunk))
+            else if (pull.IsForArrivingChunks && !transfer.Offers.TryWait(to, chunk))
             {
                 counters.MessagesDropped++;
             }

@@ -75,7 +75,6 @@ internal sealed class LostChunks(
         requests.QueriesTo(peer.Id).OnQuery(pipe.LastOrder, transfer.LastProgress, now);
         pipe.ExpectReply();
         counters.GossipControlsSent++;
-        effects.Send(peer, new GossipChunkPull(
-            group.Name, transfer.Rumor.Origin, transfer.Rumor.Sequence, Waits: false, [requests.Count]));
+        effects.Send(peer, GossipChunkPull.ListingQuery(transfer.Rumor.Id, requests.Count));
     }
 }
