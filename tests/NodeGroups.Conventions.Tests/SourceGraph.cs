@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -21,8 +22,17 @@ internal static class SourceGraph
     public static CSharpCompilation Compile(string project)
     {
         string folder = $"src/{project}";
-        return Compile(project, Repository.Files([folder], ".cs")
-            .ToDictionary(path => path[(folder.Length + 1)..], Repository.Read));
+        Dictionary<string, string> files =
+            Repository.Files([folder], ".cs").ToDictionary(path => path[(folder.Length + 1)..], Repository.Read);
+        XDocument projectFile = XDocument.Load(Repository.Full($"{folder}/{project}.csproj"));
+        foreach (XElement shared in projectFile.Descendants("Compile"))
+        {
+            string path = shared.Attribute("Include")!.Value;
+            files[$"{shared.Attribute("LinkBase")!.Value}/{Path.GetFileName(path)}"] =
+                Repository.Read($"{folder}/{path}");
+        }
+
+        return Compile(project, files);
     }
 
     private static CSharpCompilation Compile(string assembly, IReadOnlyDictionary<string, string> files)

@@ -67,7 +67,7 @@ public sealed class TreeTests
         "src/NodeGroups.Testing/", // It parks threads, and waits for a debugger.
         "tests/Hosts/CatalogApp/", // Its requests hold their threads, which limits its capacity.
         "tests/Hosts/SessionApp/", // Its page starves the thread pool, as a blocking application does.
-        "src/NodeGroups/Core/Scheduling/LoopGuard.cs")] // It has to pause without memory for a timer.
+        "src/Shared/LoopGuard.cs")] // It has to pause without memory for a timer.
     [TestCase("#pragma warning disable " + "CS1591")]
     public void Code_should_not_hold(string word, params string[] excusedFolders)
     {
