@@ -82,7 +82,7 @@ public sealed record MembershipSettings
 
     /// <summary>Checks all values.</summary>
     /// <returns>A description of each problem, or an empty list if the settings are valid.</returns>
-    public IReadOnlyList<string> Validate() => SettingsCheck.Problems(
+    internal IReadOnlyList<string> Validate() => SettingsCheck.Problems(
         (ProbeInterval > TimeSpan.Zero, "ProbeInterval must be positive."),
         (ProbeTimeout > TimeSpan.Zero && ProbeTimeout < ProbeInterval,
             "ProbeTimeout must be positive and less than ProbeInterval."),

@@ -92,7 +92,7 @@ public sealed record TransportLimits
 
     /// <summary>Checks all limits.</summary>
     /// <returns>A description of each invalid limit, or an empty list if all limits are valid.</returns>
-    public IReadOnlyList<string> Validate()
+    internal IReadOnlyList<string> Validate()
     {
         List<string> problems = [];
         CheckRange(problems, nameof(FrameBytes), FrameBytes, 4096, ProtocolLimits.MaximumFrameBytes);
