@@ -81,20 +81,26 @@ public sealed record MembershipSettings
     public TimeSpan TombstoneRetention { get; init; } = TimeSpan.FromHours(24);
 
     /// <summary>Checks all values.</summary>
-    /// <returns>A description of each problem, or an empty list if the settings are valid.</returns>
-    internal IReadOnlyList<string> Validate() => SettingsCheck.Problems(
-        (ProbeInterval > TimeSpan.Zero, "ProbeInterval must be positive."),
-        (ProbeTimeout > TimeSpan.Zero && ProbeTimeout < ProbeInterval,
-            "ProbeTimeout must be positive and less than ProbeInterval."),
-        (IndirectProbes is >= 0 and <= 16, "IndirectProbes must be between 0 and 16."),
-        (SuspicionMultiplier is >= 1 and <= 64, "SuspicionMultiplier must be between 1 and 64."),
-        (ConfirmedSuspicionTimeout > TimeSpan.Zero, "ConfirmedSuspicionTimeout must be positive."),
-        (GossipInterval > TimeSpan.Zero, "GossipInterval must be positive."),
-        (GossipFanout is >= 1 and <= 64, "GossipFanout must be between 1 and 64."),
-        (RetransmitMultiplier is >= 1 and <= 64, "RetransmitMultiplier must be between 1 and 64."),
-        (SyncsServedLimit is >= 1 and <= 4096, "SyncsServedLimit must be between 1 and 4096."),
-        (SyncInterval > TimeSpan.Zero, "SyncInterval must be positive."),
-        (JoinRetryInterval > TimeSpan.Zero && JoinRetryInterval <= RejoinInterval,
-            "JoinRetryInterval must be positive and at most RejoinInterval."),
-        (TombstoneRetention > ProbeInterval, "TombstoneRetention must be greater than ProbeInterval."));
+    /// <returns>The broken rules, or an empty list if the settings are valid.</returns>
+    internal IReadOnlyList<SettingRule> Validate() => SettingRule.FindBroken(
+        new(ProbeInterval > TimeSpan.Zero, "ProbeInterval must be positive.", nameof(ProbeInterval)),
+        new(ProbeTimeout > TimeSpan.Zero && ProbeTimeout < ProbeInterval,
+            "ProbeTimeout must be positive and less than ProbeInterval.", nameof(ProbeTimeout), nameof(ProbeInterval)),
+        new(IndirectProbes is >= 0 and <= 16, "IndirectProbes must be between 0 and 16.", nameof(IndirectProbes)),
+        new(SuspicionMultiplier is >= 1 and <= 64, "SuspicionMultiplier must be between 1 and 64.",
+            nameof(SuspicionMultiplier)),
+        new(ConfirmedSuspicionTimeout > TimeSpan.Zero, "ConfirmedSuspicionTimeout must be positive.",
+            nameof(ConfirmedSuspicionTimeout)),
+        new(GossipInterval > TimeSpan.Zero, "GossipInterval must be positive.", nameof(GossipInterval)),
+        new(GossipFanout is >= 1 and <= 64, "GossipFanout must be between 1 and 64.", nameof(GossipFanout)),
+        new(RetransmitMultiplier is >= 1 and <= 64, "RetransmitMultiplier must be between 1 and 64.",
+            nameof(RetransmitMultiplier)),
+        new(SyncsServedLimit is >= 1 and <= 4096, "SyncsServedLimit must be between 1 and 4096.",
+            nameof(SyncsServedLimit)),
+        new(SyncInterval > TimeSpan.Zero, "SyncInterval must be positive.", nameof(SyncInterval)),
+        new(JoinRetryInterval > TimeSpan.Zero && JoinRetryInterval <= RejoinInterval,
+            "JoinRetryInterval must be positive and at most RejoinInterval.",
+            nameof(JoinRetryInterval), nameof(RejoinInterval)),
+        new(TombstoneRetention > ProbeInterval, "TombstoneRetention must be greater than ProbeInterval.",
+            nameof(TombstoneRetention), nameof(ProbeInterval)));
 }

@@ -28,10 +28,10 @@ internal sealed class GossipSettingsTests
             RemovedGroupsLimit = -1,
             WindowSize = 100,
         };
-        IReadOnlyList<string> problems = settings.Validate(ProtocolLimits.DefaultFrameBytes);
+        IReadOnlyList<SettingRule> problems = settings.Validate(ProtocolLimits.DefaultFrameBytes);
 
         Assert.That(
-            problems.Select(problem => problem.Split(' ', ':')[0]),
+            problems.Select(problem => problem.Text.Split(' ', ':')[0]),
             Is.EquivalentTo(typeof(GossipSettings).GetProperties().Select(property => property.Name)));
     }
 
@@ -41,7 +41,7 @@ internal sealed class GossipSettingsTests
         GossipSettings settings = new() { WindowSize = 64, OriginMemory = TimeSpan.FromSeconds(59) };
 
         Assert.That(
-            settings.Validate(ProtocolLimits.DefaultFrameBytes),
+            settings.Validate(ProtocolLimits.DefaultFrameBytes).Select(rule => rule.Text),
             Is.EqualTo((string[])
             [
                 "RetainedRumorsLimit must be positive, and at most WindowSize.",

@@ -90,6 +90,22 @@ internal sealed class OptionsMistakeTests
     public void Value_out_of_range_should_be_reported_with_its_place(string json, params string[] problems) =>
         AssertStarts(FindProblems(json), problems);
 
+    [TestCaseSource(nameof(FindNumbersAndTimes))]
+    public void Negative_number_or_time_should_be_reported_with_its_path(string path, string value) => Assert.That(
+        FindProblems($$"""{ "{{path}}": "{{value}}" }"""),
+        Is.Not.Empty.And.All.StartsWith($"Node:{path}: '{value}' is not valid: "));
+
+    [TestCase("Membership:ProbeInterval", "2.00:00:00", "TombstoneRetention")]
+    [TestCase("Membership:RejoinInterval", "00:00:00.1", "JoinRetryInterval")]
+    [TestCase("Gossip:WindowSize", "64", "RetainedRumorsLimit")]
+    [TestCase("Gossip:Retention", "00:00:00.05", "MinimumRetention")]
+    [TestCase("Gossip:Retention", "01:00:00", "OriginMemory")]
+    [TestCase("Transport:FrameBytes", "4096", "ChunkBytes must be large enough")]
+    public void Conflict_with_a_default_should_be_reported_with_the_configured_path(
+        string path, string value, string problem) => Assert.That(
+            FindProblems($$"""{ "{{path}}": "{{value}}" }"""),
+            Has.Some.StartsWith($"Node:{path}: '{value}' is not valid: {problem}"));
+
     [Test]
     public void Value_of_the_program_should_not_be_reported_as_that_of_the_configuration()
     {
@@ -191,6 +207,24 @@ internal sealed class OptionsMistakeTests
         Assert.That(options.Name, Is.EqualTo("a"));
         Assert.That(
             options.ConfigurationProblems, Is.EqualTo((string[])["Nmae is not a setting. Did you mean Name?"]));
+    }
+
+    /// <summary>Returns the path of each setting that is a signed number or a time, with a negative value.</summary>
+    private static IEnumerable<string[]> FindNumbersAndTimes()
+    {
+        foreach (string path in OptionsReader.FindPaths())
+        {
+            Type? type = typeof(NodeOptions);
+            foreach (string name in path.Split(':'))
+            {
+                type = type?.GetProperty(name)?.PropertyType;
+            }
+
+            if (type == typeof(int) || type == typeof(long) || type == typeof(TimeSpan))
+            {
+                yield return [path, type == typeof(TimeSpan) ? "-00:00:01" : "-1"];
+            }
+        }
     }
 
     private static void AssertStarts(IReadOnlyList<string> found, string[] problems)

@@ -1,37 +1,39 @@
 using Microsoft.Extensions.Configuration;
+using NodeGroups.Protocol;
 
 namespace NodeGroups;
 
 /// <summary>Adds the configuration path and value to the validation errors of <see cref="NodeOptions"/>. The validation
-/// rules do not know where a value came from, so this class finds the setting by the names in the error's
-/// text.</summary>
+/// rules do not know where a value came from, so this class looks up each rule's settings.</summary>
 /// <param name="section">The section with the options.</param>
 /// <param name="problems">The problems that the options had right after the section was read. Any later problem was
 /// caused by code, not by configuration.</param>
 /// <param name="before">The object for a section that was read earlier, which describes the remaining problems; null
 /// for none.</param>
 internal sealed class ConfiguredValues(
-    IConfiguration section, IReadOnlyCollection<string> problems, ConfiguredValues? before)
+    IConfiguration section, IReadOnlyCollection<SettingRule> problems, ConfiguredValues? before)
 {
-    private static readonly char[] s_punctuation = ['.', ',', ';', ':'];
-
-    /// <summary>Adds path and value to the problems that name a setting of the configuration.</summary>
-    /// <param name="found">Problems such as <c>Gossip: Large: ChunkBytes must...</c>. The prefixes name nested options,
-    /// and the rest names settings at that level or above.</param>
+    /// <summary>Adds path and value to the problems that concern a setting of the configuration.</summary>
+    /// <param name="broken">The rules that the options break.</param>
     /// <returns>The problems, except those that merely follow from another problem's invalid setting.</returns>
-    public IReadOnlyList<string> Describe(IReadOnlyList<string> found)
+    public IReadOnlyList<string> Describe(IReadOnlyList<SettingRule> broken)
     {
-        (string Problem, string Rule, IConfigurationSection? Setting)[] all = [.. found.Select(Locate)];
-        HashSet<string> wrong = [.. all.Where(static one => IsAbout(one.Rule, one.Setting))
-            .Select(static one => one.Setting!.Path)];
-        string[] others = [.. all.Where(static one => one.Setting is null).Select(static one => one.Problem)];
-        return
-        [
-            .. all.Where(one => one.Setting is { } setting
-                    && (IsAbout(one.Rule, setting) || !wrong.Contains(setting.Path)))
-                .Select(static one => Describe(one.Setting!, one.Rule)),
-            .. before?.Describe(others) ?? others,
-        ];
+        HashSet<string?> invalid = [.. broken.Where(IsOwnSettingConfigured).Select(FindPath)];
+        List<string> described = [];
+        List<SettingRule> others = [];
+        foreach (SettingRule rule in broken)
+        {
+            if (FindPath(rule) is not { } path)
+            {
+                others.Add(rule);
+            }
+            else if (IsOwnSettingConfigured(rule) || !invalid.Contains(path))
+            {
+                described.Add(Describe(section.GetSection(path), rule.Problem));
+            }
+        }
+
+        return [.. described, .. before?.Describe(others) ?? others.Select(static rule => rule.Text)];
     }
 
     /// <summary>Adds path and value to a problem of one option, if the option's value came from
@@ -44,35 +46,21 @@ internal sealed class ConfiguredValues(
         string.IsNullOrWhiteSpace(setting.Value) ? $"{setting.Path}: {rule}"
             : $"{setting.Path}: '{setting.Value.Trim()}' is not valid: {rule}";
 
-    /// <summary>Returns whether a rule's text starts with the name of the setting.</summary>
-    private static bool IsAbout(string rule, IConfigurationSection? setting) =>
-        setting is not null && rule.StartsWith(setting.Key, StringComparison.OrdinalIgnoreCase);
+    /// <summary>Returns whether the configuration has set the setting that a rule restricts.</summary>
+    private bool IsOwnSettingConfigured(SettingRule rule) =>
+        FindPath(rule) is { } path && path == rule.Paths.FirstOrDefault();
 
-    private (string Problem, string Rule, IConfigurationSection? Setting) Locate(string problem)
+    /// <summary>Returns the path of the rule's first configured setting, or else of its section. Returns null if the
+    /// configuration has neither, or if code has broken the rule later.</summary>
+    private string? FindPath(SettingRule rule)
     {
-        string[] pieces = problem.Split(": ");
-        string[] parts = [.. pieces.TakeWhile(static piece => piece.All(char.IsAsciiLetter))];
-        string rule = string.Join(": ", pieces[parts.Length..]);
-        IConfigurationSection part = section.GetSection(string.Join(':', parts));
-        return (problem, rule, !problems.Contains(problem) ? null
-            : Find(parts, rule) ?? (parts.Length > 0 && part.Exists() ? part : null));
-    }
-
-    private IConfigurationSection? Find(string[] parts, string rule)
-    {
-        foreach (string word in rule.Split(' ').Select(static word => word.Trim(s_punctuation)))
+        if (!problems.Any(known => known.Text == rule.Text))
         {
-            string name = word.Replace('.', ':');
-            for (int depth = parts.Length; depth >= 0 && name.Length > 0 && char.IsAsciiLetterUpper(name[0]); depth--)
-            {
-                IConfigurationSection setting = section.GetSection(string.Join(':', [.. parts[..depth], name]));
-                if (!string.IsNullOrWhiteSpace(setting.Value))
-                {
-                    return setting;
-                }
-            }
+            return null;
         }
 
-        return null;
+        string part = ConfigurationPath.Combine(rule.Sections);
+        return rule.Paths.FirstOrDefault(path => !string.IsNullOrWhiteSpace(section[path]))
+            ?? (part.Length > 0 && section.GetSection(part).Exists() ? part : null);
     }
 }

@@ -81,24 +81,27 @@ public sealed class ProcessSettings
             : new Dictionary<string, NodeProcessOptions>(LaunchProfiles, StringComparer.Ordinal),
     };
 
-    internal IEnumerable<string> Validate()
+    internal IEnumerable<SettingRule> Validate()
     {
-        string[] problems = NodeOptionsValidator.Problems(
-            (ChildLimit is >= 0 and <= ChildLimitMaximum, "ChildLimit must be from 0 to 4,096."),
-            (SpawnConcurrencyLimit is >= 1 and <= 1_024, "SpawnConcurrencyLimit must be from 1 to 1,024."),
-            (Launcher is not null, "Launcher must not be null."),
-            (LaunchProfiles is not null, "LaunchProfiles must not be null."));
+        SettingRule[] problems = SettingRule.FindBroken(
+            new(ChildLimit is >= 0 and <= ChildLimitMaximum, "ChildLimit must be from 0 to 4,096.", nameof(ChildLimit)),
+            new(SpawnConcurrencyLimit is >= 1 and <= 1_024, "SpawnConcurrencyLimit must be from 1 to 1,024.",
+                nameof(SpawnConcurrencyLimit)),
+            new(Launcher is not null, "Launcher must not be null."),
+            new(LaunchProfiles is not null, "LaunchProfiles must not be null."));
         if (LaunchProfiles is null)
         {
             return problems;
         }
 
-        List<string> all = [.. problems, .. _unreadableProfiles];
+        List<SettingRule> all =
+            [.. problems, .. _unreadableProfiles.Select(static text => new SettingRule(false, text))];
         foreach (KeyValuePair<string, NodeProcessOptions> profile in LaunchProfiles)
         {
             if (!NameRules.IsValid(profile.Key) || profile.Value is null)
             {
-                all.Add($"LaunchProfiles: '{profile.Key}' is not a valid name, or its profile is null.");
+                SettingRule rule = new(false, $"'{profile.Key}' is not a valid name, or its profile is null.");
+                all.Add(rule.In(nameof(LaunchProfiles)));
             }
         }
 

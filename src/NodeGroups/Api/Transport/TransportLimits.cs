@@ -91,51 +91,40 @@ public sealed record TransportLimits
     internal int? BulkLaneBytes { get; init; }
 
     /// <summary>Checks all limits.</summary>
-    /// <returns>A description of each invalid limit, or an empty list if all limits are valid.</returns>
-    internal IReadOnlyList<string> Validate()
-    {
-        List<string> problems = [];
-        CheckRange(problems, nameof(FrameBytes), FrameBytes, 4096, ProtocolLimits.MaximumFrameBytes);
-        CheckRange(problems, nameof(HandshakeBytes), HandshakeBytes, 1024, ushort.MaxValue);
-        CheckRange(problems, nameof(SendQueueBytes), SendQueueBytes, 4096, int.MaxValue);
-        CheckRange(problems, nameof(MembershipQueueBytes), MembershipQueueBytes, 4096, int.MaxValue);
-        CheckRange(problems, nameof(PendingHandshakes), PendingHandshakes, 1, 65_536);
-        CheckRange(problems, nameof(PendingHandshakesPerAddress), PendingHandshakesPerAddress, 1, 65_536);
-        CheckRange(problems, nameof(HandshakesPerSecondPerAddress), HandshakesPerSecondPerAddress, 1, 65_536);
-        CheckRange(problems, nameof(Connections), Connections, 1, 1_048_576);
-        CheckRange(problems, nameof(ReceiveQueueFrames), ReceiveQueueFrames, 1, 16_777_216);
-        CheckRange(problems, nameof(ReceiveQueueBytes), ReceiveQueueBytes, 4096, int.MaxValue);
-        CheckTime(problems, nameof(HandshakeTimeout), HandshakeTimeout);
-        CheckTime(problems, nameof(DialTimeout), DialTimeout);
-        CheckTime(problems, nameof(IdleTimeout), IdleTimeout);
-        CheckTime(problems, nameof(WriteTimeout), WriteTimeout);
-        return problems;
-    }
+    /// <returns>The broken rules, or an empty list if all limits are valid.</returns>
+    internal IReadOnlyList<SettingRule> Validate() => SettingRule.FindBroken(
+        CheckRange(nameof(FrameBytes), FrameBytes, 4096, ProtocolLimits.MaximumFrameBytes),
+        CheckRange(nameof(HandshakeBytes), HandshakeBytes, 1024, ushort.MaxValue),
+        CheckRange(nameof(SendQueueBytes), SendQueueBytes, 4096, int.MaxValue),
+        CheckRange(nameof(MembershipQueueBytes), MembershipQueueBytes, 4096, int.MaxValue),
+        CheckRange(nameof(PendingHandshakes), PendingHandshakes, 1, 65_536),
+        CheckRange(nameof(PendingHandshakesPerAddress), PendingHandshakesPerAddress, 1, 65_536),
+        CheckRange(nameof(HandshakesPerSecondPerAddress), HandshakesPerSecondPerAddress, 1, 65_536),
+        CheckRange(nameof(Connections), Connections, 1, 1_048_576),
+        CheckRange(nameof(ReceiveQueueFrames), ReceiveQueueFrames, 1, 16_777_216),
+        CheckRange(nameof(ReceiveQueueBytes), ReceiveQueueBytes, 4096, int.MaxValue),
+        CheckTime(nameof(HandshakeTimeout), HandshakeTimeout),
+        CheckTime(nameof(DialTimeout), DialTimeout),
+        CheckTime(nameof(IdleTimeout), IdleTimeout),
+        CheckTime(nameof(WriteTimeout), WriteTimeout));
 
     /// <exception cref="NodeOptionsException">A limit is not valid. The exception lists all problems.</exception>
     internal void ThrowIfInvalid()
     {
-        IReadOnlyList<string> problems = Validate();
+        IReadOnlyList<SettingRule> problems = Validate();
         if (problems.Count > 0)
         {
-            throw new NodeOptionsException([.. problems.Select(problem => $"Transport: {problem}")]);
+            throw new NodeOptionsException([.. problems.Select(static rule => rule.In("Transport").Text)]);
         }
     }
 
-    private static void CheckRange(List<string> problems, string name, int value, int minimum, int maximum)
-    {
-        if (value < minimum || value > maximum)
-        {
-            problems.Add(
-                FormattableString.Invariant($"{name} must be between {minimum} and {maximum}, but is {value}."));
-        }
-    }
+    private static SettingRule CheckRange(string name, int value, int minimum, int maximum) => new(
+        value >= minimum && value <= maximum,
+        FormattableString.Invariant($"{name} must be between {minimum} and {maximum}, but is {value}."),
+        name);
 
-    private static void CheckTime(List<string> problems, string name, TimeSpan value)
-    {
-        if (value <= TimeSpan.Zero || value > TimeSpan.FromDays(1))
-        {
-            problems.Add($"{name} must be positive and at most one day, but is {value}.");
-        }
-    }
+    private static SettingRule CheckTime(string name, TimeSpan value) => new(
+        value > TimeSpan.Zero && value <= TimeSpan.FromDays(1),
+        $"{name} must be positive and at most one day, but is {value}.",
+        name);
 }
