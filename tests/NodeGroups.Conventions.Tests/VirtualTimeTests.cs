@@ -21,7 +21,7 @@ public sealed class VirtualTimeTests
         ["Api/Transport/TransportContext.cs"] = "the default of the option",
         ["Api/Processes/"] = "processes",
         ["Capabilities/Processes/"] = "processes",
-        ["Api/Transport/ClusterKey.cs"] = "creates a key, which no node does",
+        ["Core/Settings/ClusterKey.cs"] = "creates a key, which no node does",
         ["Core/Buffers/BufferPool.cs"] = "the default of the shared pool, which a virtual run replaces",
         ["Core/Scheduling/LoopGuard.cs"] = "pauses without a timer if the process has no memory for one",
         ["Core/Scheduling/PoolWatch.cs"] = "watches real threads; only the platform of the process has one",
