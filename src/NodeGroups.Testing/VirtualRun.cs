@@ -39,6 +39,8 @@ internal sealed class VirtualRun
 
     public ProgressWatch Watch { get; }
 
+    public bool AllowsRealTimers => _cluster.AllowsRealTimers;
+
     /// <summary>Gets the result; null while the run is in progress.</summary>
     public RunResult? Result => Volatile.Read(ref _result);
 
