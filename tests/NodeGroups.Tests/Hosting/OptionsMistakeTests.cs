@@ -107,6 +107,18 @@ internal sealed class OptionsMistakeTests
             Has.Some.StartsWith($"Node:{path}: '{value}' is not valid: {problem}"));
 
     [Test]
+    public void Cluster_key_in_any_setting_should_not_appear_in_a_problem()
+    {
+        string key = ClusterSecurity.CreateKey();
+
+        string[] problems =
+            [.. OptionsReader.FindPaths().SelectMany(path => FindProblems($$"""{ "{{path}}": "{{key}}" }"""))];
+
+        Assert.That(problems, Has.Some.StartsWith("Node:Name: Name contains a cluster key"));
+        Assert.That(problems, Has.None.Contains(key["ngkey1_".Length..]));
+    }
+
+    [Test]
     public void Value_of_the_program_should_not_be_reported_as_that_of_the_configuration()
     {
         NodeOptions options = Read(ToSection("""{ "Name": "a", "MinimumMembers": 0 }"""));

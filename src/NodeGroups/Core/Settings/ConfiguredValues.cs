@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using NodeGroups.Protocol;
+using NodeGroups.Transport;
 
 namespace NodeGroups;
 
@@ -43,7 +44,8 @@ internal sealed class ConfiguredValues(
             : before?.Describe(problem, option, value) ?? problem;
 
     private static string Describe(IConfigurationSection setting, string rule) =>
-        string.IsNullOrWhiteSpace(setting.Value) ? $"{setting.Path}: {rule}"
+        string.IsNullOrWhiteSpace(setting.Value) || ClusterKey.IsIn(setting.Value)
+            ? $"{setting.Path}: {rule}"
             : $"{setting.Path}: '{setting.Value.Trim()}' is not valid: {rule}";
 
     /// <summary>Returns whether the configuration has set the setting that a rule restricts.</summary>
