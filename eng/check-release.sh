@@ -327,6 +327,7 @@ check_benchmarks() {
   local without_redis=()
   (install_programs redis-server) || without_redis=(--without-redis)
   run_built NodeGroups.Benchmarks peers --nodes 4 --callers 2 --rounds 1 --warm-up 0.2
+  run_built NodeGroups.Benchmarks sizes --steps 1 --seconds 0.05
   run_built NodeGroups.Benchmarks subscriptions --most 100 --messages 20
   run_built NodeGroups.Benchmarks links --virtual --nodes 4 --bytes 100000 --seconds 1 --beside channel
   run_built NodeGroups.Benchmarks values --nodes 3 --changes 10 --entries 16

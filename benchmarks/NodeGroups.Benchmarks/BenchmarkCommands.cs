@@ -6,6 +6,7 @@ using NodeGroups.Benchmarks.Caches;
 using NodeGroups.Benchmarks.Carriers;
 using NodeGroups.Benchmarks.Day;
 using NodeGroups.Benchmarks.FanOut;
+using NodeGroups.Benchmarks.Growth;
 using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Benchmarks.Sessions;
@@ -38,6 +39,7 @@ internal static class BenchmarkCommands
         LimitServer.Create(),
         EvictionCommand.Create(),
         PeerCommand.Create(),
+        SizesCommand.Create(),
         SubscriptionsCommand.Create(),
         ValuesCommand.Create(),
         CachesCommand.Create(),

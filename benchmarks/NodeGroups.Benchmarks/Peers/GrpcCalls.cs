@@ -1,3 +1,5 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.AspNetCore.Builder;
@@ -29,10 +31,19 @@ internal sealed class GrpcCalls : ICallSystem
         _invoker = _channel.CreateCallInvoker();
     }
 
-    public async Task CallAsync(ReadOnlyMemory<byte> argument)
+    public Task CallAsync(ReadOnlyMemory<byte> argument) => CallAsync(argument.ToArray());
+
+    public async Task CallAsync(byte[] argument)
     {
         using AsyncUnaryCall<byte[]> call =
-            _invoker!.AsyncUnaryCall(GrpcEchoBase.Method, host: null, default, argument.ToArray());
+            _invoker!.AsyncUnaryCall(GrpcEchoBase.Method, host: null, default, argument);
+        await call.ResponseAsync;
+    }
+
+    public async Task CallAsync(string text)
+    {
+        using AsyncUnaryCall<string> call =
+            _invoker!.AsyncUnaryCall(GrpcEchoBase.TextMethod, host: null, default, text);
         await call.ResponseAsync;
     }
 
@@ -43,24 +54,53 @@ internal sealed class GrpcCalls : ICallSystem
     }
 }
 
-/// <summary>What the compiler of gRPC would make for a service with one method.</summary>
+/// <summary>What the compiler of gRPC would make for a service with two methods.</summary>
 [BindServiceMethod(typeof(GrpcEchoBase), nameof(Bind))]
 internal abstract class GrpcEchoBase
 {
     private static readonly Marshaller<byte[]> s_bytes =
         Marshallers.Create(static bytes => bytes, static bytes => bytes);
 
+    /// <summary>JSON with the escaping of ASP.NET Core, written to and read from the buffers of gRPC.</summary>
+    private static readonly Marshaller<string> s_json = Marshallers.Create(
+        static (text, context) =>
+        {
+            JsonWriterOptions options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+            using (Utf8JsonWriter writer = new(context.GetBufferWriter(), options))
+            {
+                JsonSerializer.Serialize(writer, text);
+            }
+
+            context.Complete();
+        },
+        static context =>
+        {
+            Utf8JsonReader reader = new(context.PayloadAsReadOnlySequence());
+            reader.Read();
+            return reader.GetString()!;
+        });
+
+    public static Method<string, string> TextMethod { get; } =
+        new(MethodType.Unary, "benchmark.Echo", nameof(EchoText), s_json, s_json);
+
     public static Method<byte[], byte[]> Method { get; } =
         new(MethodType.Unary, "benchmark.Echo", nameof(Echo), s_bytes, s_bytes);
 
-    public static void Bind(ServiceBinderBase binder, GrpcEchoBase? service) =>
+    public static void Bind(ServiceBinderBase binder, GrpcEchoBase? service)
+    {
         binder.AddMethod(Method, service is null ? null : service.Echo);
+        binder.AddMethod(TextMethod, service is null ? null : service.EchoText);
+    }
+
+    public abstract Task<string> EchoText(string request, ServerCallContext context);
 
     public abstract Task<byte[]> Echo(byte[] request, ServerCallContext context);
 }
 
-/// <summary>Returns the bytes it gets.</summary>
+/// <summary>Returns what it gets.</summary>
 internal sealed class GrpcEcho : GrpcEchoBase
 {
     public override Task<byte[]> Echo(byte[] request, ServerCallContext context) => Task.FromResult(request);
+
+    public override Task<string> EchoText(string request, ServerCallContext context) => Task.FromResult(request);
 }
