@@ -78,6 +78,25 @@ public sealed class ClusterPageTests : BrowserFixture
     }
 
     [Test]
+    public async Task Text_that_another_node_sends_unescaped_should_stay_text()
+    {
+        const string Text = "</script><img src=x>Привет";
+        InMemoryNetwork network = new();
+        await using WebNode web = await WebNode.StartAsync(network);
+        await using WebNode other = await WebNode.StartAsync(
+            network,
+            configure: static services => services.AddNodeGroups(static node => node.ApplicationVersion = Text),
+            name: "other",
+            seed: web.Node);
+
+        IPage page = await OpenAsync(web);
+
+        await Expect(page.Locator("body")).ToContainTextAsync(Text);
+        Assert.That(await page.Locator("img").CountAsync(), Is.Zero);
+        Assert.That(await web.Client.GetStringAsync(new Uri("cluster/state", UriKind.Relative)), Does.Not.Contain("<"));
+    }
+
+    [Test]
     public async Task Text_of_other_nodes_should_stay_text()
     {
         const string name = "<img src=x onerror=document.title='hacked'>";

@@ -1,3 +1,5 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace NodeGroups;
@@ -13,4 +15,9 @@ namespace NodeGroups;
 [JsonSerializable(typeof(LedgerReply))]
 [JsonSerializable(typeof(LedgerRequest))]
 [JsonSerializable(typeof(LedgerDifference))]
-internal sealed partial class LedgerJson : JsonSerializerContext;
+internal sealed partial class LedgerJson : JsonSerializerContext
+{
+    /// <summary>Gets the metadata that keeps the escaping of <see cref="ValueFormat{T}.WriteElement"/>.</summary>
+    public static LedgerJson Escaping =>
+        field ??= new(new JsonSerializerOptions(Default.Options) { Encoder = JavaScriptEncoder.Default });
+}

@@ -14,20 +14,20 @@ internal static class LedgerMethods
     public static RpcMethod<LedgerChange, LedgerReply> Change { get; } =
         RpcMethod.Create(
             "nodegroups.ledger.change",
-            static () => LedgerJson.Default.LedgerChange,
-            static () => LedgerJson.Default.LedgerReply);
+            static () => LedgerJson.Escaping.LedgerChange,
+            static () => LedgerJson.Escaping.LedgerReply);
 
     public static RpcMethod<LedgerChange, Nothing> Merge { get; } =
         RpcMethod.Create(
             "nodegroups.ledger.merge",
-            static () => LedgerJson.Default.LedgerChange,
+            static () => LedgerJson.Escaping.LedgerChange,
             static () => NothingJson.Default.Nothing);
 
     public static RpcMethod<LedgerRequest, LedgerDifference> Compare { get; } =
         RpcMethod.Create(
             "nodegroups.ledger.compare",
-            static () => LedgerJson.Default.LedgerRequest,
-            static () => LedgerJson.Default.LedgerDifference);
+            static () => LedgerJson.Escaping.LedgerRequest,
+            static () => LedgerJson.Escaping.LedgerDifference);
 
     public static RpcMethod<LedgerSummary, bool> IsSame { get; } =
         new("nodegroups.ledger.is-same", LedgerSummaryFormat.Instance, FlagFormat.Instance);

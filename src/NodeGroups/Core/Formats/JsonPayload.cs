@@ -13,15 +13,15 @@ internal static class JsonPayload
     public const int DepthLimit = 256;
 
     /// <exception cref="JsonException">The value is nested too deeply for its readers.</exception>
-    public static byte[] Write<T>(T value, JsonTypeInfo<T> type)
+    public static byte[] Write<T>(T value, JsonTypeInfo type)
     {
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(value, type);
+        using JsonOutput json = JsonOutput.Write(value, type);
         if (type.Options.MaxDepth > DepthLimit)
         {
-            ThrowIfTooDeep(json);
+            ThrowIfTooDeep(json.Written);
         }
 
-        return json;
+        return json.Written.ToArray();
     }
 
     /// <inheritdoc cref="ValueFormat{T}.Read"/>
