@@ -82,7 +82,7 @@ internal sealed class GroupViews(
         _hasChanged = true;
         if (isRecordChanged)
         {
-            membership.SetGroups(_groups.Joined);
+            membership.SetGroups(_groups.Joined, (command as JoinGroup)?.Group);
         }
     }
 
