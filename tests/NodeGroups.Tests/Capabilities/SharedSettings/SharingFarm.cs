@@ -59,10 +59,10 @@ internal sealed class SharingFarm(Action<HostApplicationBuilder> configure) : IA
     public async Task SettleAsync()
     {
         ValueCopy[] copies = [.. Instances.Select(CopyOf)];
-        long versions;
+        ulong[] digests;
         do
         {
-            versions = copies.Sum(copy => copy.Version);
+            digests = ReadDigests();
             ValueEntry[] entries = [.. copies.SelectMany(copy => copy.Read(table => table.Entries.ToArray()))];
             foreach (ValueCopy copy in copies)
             {
@@ -70,7 +70,9 @@ internal sealed class SharingFarm(Action<HostApplicationBuilder> configure) : IA
                 await CatchUpAsync(copy);
             }
         }
-        while (versions != copies.Sum(copy => copy.Version));
+        while (!digests.SequenceEqual(ReadDigests()));
+
+        ulong[] ReadDigests() => [.. copies.Select(static copy => copy.Read(static table => table.Digest))];
     }
 
     public async ValueTask DisposeAsync()

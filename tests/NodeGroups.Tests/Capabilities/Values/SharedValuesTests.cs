@@ -19,6 +19,22 @@ internal sealed class SharedValuesTests
     public async Task StopAsync() => await _cluster.DisposeAsync();
 
     [Test]
+    public async Task Entries_should_be_read_again_only_after_a_change_of_their_own_map()
+    {
+        Node node = await _cluster.StartAsync("node");
+        (ISharedValues<Limit> limits, ISharedValues<string> texts) =
+            (await OpenAsync(node, s_limits), await OpenAsync(node, s_texts));
+        await limits.SetAsync("eu", new Limit(1));
+        IReadOnlyDictionary<string, Limit> before = limits.Entries;
+
+        await texts.SetAsync("title", "Shop");
+        Assert.That(limits.Entries, Is.SameAs(before));
+
+        await limits.RemoveAsync("eu");
+        Assert.That(limits.Entries, Is.Empty);
+    }
+
+    [Test]
     public async Task Write_should_be_copied_only_if_there_is_another_member()
     {
         ISharedValues<Limit> first = await OpenAsync(await _cluster.StartAsync("first"), s_limits);
