@@ -15,8 +15,13 @@ internal static class CallbackPayload
     /// <summary>Writes the array. The array does not count as a level of the value's JSON.</summary>
     public static byte[] Write<T>(string secret, T value, JsonTypeInfo<T> type)
     {
-        byte[] json = JsonSender<T>.Of(type, isFromResolver: false).Write(value, readsBack: false);
-        return [.. "[\""u8, .. Encoding.ASCII.GetBytes(secret), .. "\","u8, .. json, (byte)']'];
+        using JsonOutput json = JsonSender<T>.Of(type, isFromResolver: false).Write(value, readsBack: false);
+        byte[] start = Encoding.ASCII.GetBytes($"[\"{secret}\",");
+        byte[] payload = new byte[start.Length + json.Written.Length + 1];
+        start.CopyTo(payload, 0);
+        json.Written.CopyTo(payload.AsSpan(start.Length));
+        payload[^1] = (byte)']';
+        return payload;
     }
 
     /// <summary>Reads the secret. Never throws for invalid bytes.</summary>

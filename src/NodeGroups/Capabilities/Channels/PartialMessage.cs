@@ -5,10 +5,6 @@ namespace NodeGroups.Channels;
 /// <summary>Collects the parts of a channel message that spans several batches. Not thread-safe.</summary>
 internal sealed class PartialMessage
 {
-    /// <summary>Larger arrays are left to the garbage collector. The runtime's pool would keep one of each size for
-    /// each thread, which a small heap cannot afford.</summary>
-    private const int PooledBytes = 1 << 20;
-
     private byte[] _buffer = [];
 
     public int Length { get; private set; }
@@ -21,7 +17,9 @@ internal sealed class PartialMessage
         if (Length + part.Length > _buffer.Length)
         {
             int size = Math.Max(Length + part.Length, 2 * Math.Max(_buffer.Length, part.Length));
-            byte[] larger = size <= PooledBytes ? BufferPool.Shared.Rent(size) : GC.AllocateUninitializedArray<byte>(size);
+            byte[] larger = size <= BufferPool.LargestPayload
+                ? BufferPool.Shared.Rent(size)
+                : GC.AllocateUninitializedArray<byte>(size);
             Bytes.CopyTo(larger);
             Release();
             _buffer = larger;
@@ -33,7 +31,7 @@ internal sealed class PartialMessage
 
     public void Release()
     {
-        if (_buffer.Length is > 0 and <= PooledBytes)
+        if (_buffer.Length is > 0 and <= BufferPool.LargestPayload)
         {
             BufferPool.Shared.Return(_buffer);
         }

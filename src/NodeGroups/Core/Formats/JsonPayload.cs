@@ -15,13 +15,20 @@ internal static class JsonPayload
     /// <exception cref="JsonException">The value is nested too deeply for its readers.</exception>
     public static byte[] Write<T>(T value, JsonTypeInfo type)
     {
-        using JsonOutput json = JsonOutput.Write(value, type);
+        using JsonOutput json = WritePooled(value, type);
+        return json.Written.ToArray();
+    }
+
+    /// <inheritdoc cref="Write"/>
+    public static JsonOutput WritePooled<T>(T value, JsonTypeInfo type)
+    {
+        JsonOutput json = JsonOutput.Write(value, type);
         if (type.Options.MaxDepth > DepthLimit)
         {
             ThrowIfTooDeep(json.Written);
         }
 
-        return json.Written.ToArray();
+        return json;
     }
 
     /// <inheritdoc cref="ValueFormat{T}.Read"/>

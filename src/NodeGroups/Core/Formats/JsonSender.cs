@@ -13,7 +13,7 @@ internal sealed class JsonSender<T>
     private readonly JsonTypeInfo<T> _declared;
     private readonly JsonContract? _contract;
     private readonly PlainValues? _plain;
-    private JsonTypeInfo<T>? _checking;
+    private JsonTypeInfo? _checking;
 
     private JsonSender(JsonTypeInfo<T> declared, JsonContract? contract)
     {
@@ -33,23 +33,23 @@ internal sealed class JsonSender<T>
     /// <param name="value">The value.</param>
     /// <param name="readsBack">Whether to read the JSON back, even if no rule requires that.</param>
     /// <exception cref="NotSupportedException">The value would not arrive whole.</exception>
-    public byte[] Write(T value, bool readsBack)
+    public JsonOutput Write(T value, bool readsBack)
     {
-        byte[] json;
+        JsonOutput json;
         if (_plain is null || value is null || _plain.Contains(value))
         {
-            json = JsonPayload.Write(value, _declared);
+            json = JsonPayload.WritePooled(value, _declared);
         }
         else
         {
             int doubts = JsonRoundTrip.Doubts;
-            json = JsonPayload.Write(value, _checking ??= (JsonTypeInfo<T>?)_contract!.Modify(AddCheck) ?? _declared);
+            json = JsonPayload.WritePooled(value, _checking ??= _contract!.Modify(AddCheck) ?? _declared);
             readsBack |= doubts != JsonRoundTrip.Doubts;
         }
 
         if (readsBack)
         {
-            JsonRoundTrip.Check(value, json, _declared, Receiver, _contract);
+            JsonRoundTrip.Check(value, json.Written.ToArray(), _declared, Receiver, _contract);
         }
 
         return json;

@@ -18,6 +18,14 @@ internal abstract class BinaryFormat<T> : ValueFormat<T>
         return buffer[..writer.Position];
     }
 
+    public sealed override ReadOnlyMemory<byte> Write(T value, PayloadBuffer buffer)
+    {
+        Memory<byte> memory = buffer.Reserve(EntryWire.MessageBytes + SizeOfList(value));
+        WireWriter writer = new(memory.Span);
+        Write(ref writer, value);
+        return memory[..writer.Position];
+    }
+
     public sealed override bool TryRead(ReadOnlyMemory<byte> payload, [MaybeNull] out T value)
     {
         WireReader reader = new(payload, position: 0, names: null, copiesPayload: false);
