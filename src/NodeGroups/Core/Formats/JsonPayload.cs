@@ -52,6 +52,11 @@ internal static class JsonPayload
             value = JsonSerializer.Deserialize(payload.Span, type);
             return null;
         }
+        catch (JsonException exception) when (exception.Path is { } path && PrintableText.From(path) != path)
+        {
+            // The path quotes the payload's keys, and logs print an exception as it is.
+            return new JsonException(PrintableText.From(exception.Message), exception.InnerException);
+        }
         catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
         {
             return exception;
