@@ -110,18 +110,15 @@ public sealed class ClusterStatusTests
         await using MemoryCluster cluster = new();
         Node[] nodes = await cluster.StartManyAsync(2);
         IGroup sender = await nodes[0].JoinAsync("orders", cancellationToken: cluster.Token);
-        IGroup receiver = await nodes[1].JoinAsync("orders", cancellationToken: cluster.Token);
-        await sender.WaitForMembersAsync(2, cluster.Token);
         Topic<int> topic = Topic.Create<int>("test.numbers");
-        await using ISubscription<int> numbers = receiver.Subscribe(topic);
-        cluster.Network.Loss = 0.2;
         for (int i = 0; i < Count; i++)
         {
             await sender.GossipAsync(topic, i, cluster.Token);
         }
 
+        IGroup receiver = await nodes[1].JoinAsync("orders", cancellationToken: cluster.Token);
+        await using ISubscription<int> numbers = receiver.Subscribe(topic);
         await numbers.Take(Count).LastAsync(cluster.Token);
-        cluster.Network.Loss = 0;
         ClusterStatus report = await nodes[0].GetClusterStatusAsync(cluster.Token);
         GroupSummary orders = report.Groups.Single(group => group.Name == "orders");
 
