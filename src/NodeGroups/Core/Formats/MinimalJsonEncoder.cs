@@ -93,9 +93,13 @@ internal sealed class MinimalJsonEncoder : JavaScriptEncoder
     {
         '"' => "\\\"",
         '\\' => @"\\",
-        '\n' => @"\n",
-        '\r' => @"\r",
-        '\t' => @"\t",
-        _ => $"\\u{code:X4}",
+        _ => Controls.Escapes[code],
     };
+
+    /// <summary>Holds the table apart, so that it is built only for a text that needs it.</summary>
+    private static class Controls
+    {
+        public static readonly string[] Escapes =
+            [.. Enumerable.Range(0, ' ').Select(static code => UnsafeRelaxedJsonEscaping.Encode($"{(char)code}"))];
+    }
 }
