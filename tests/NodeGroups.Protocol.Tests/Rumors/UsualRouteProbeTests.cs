@@ -11,7 +11,7 @@ internal sealed class UsualRouteProbeTests
     [Test]
     public void Probes_should_be_short_and_become_rare()
     {
-        UsualRouteProbe probe = new(GossipProbe.At(0));
+        UsualRouteProbe probe = new(GossipProbe.At(0), TimeSpan.FromSeconds(5));
         List<int> seconds = [];
         int rumorsInProbes = 0;
 
@@ -31,7 +31,7 @@ internal sealed class UsualRouteProbeTests
     [Test]
     public void Publisher_that_keeps_waiting_should_never_probe()
     {
-        UsualRouteProbe probe = new(GossipProbe.At(0));
+        UsualRouteProbe probe = new(GossipProbe.At(0), TimeSpan.FromSeconds(5));
 
         for (int second = 4; second < 60; second += 4)
         {
@@ -47,7 +47,7 @@ internal sealed class UsualRouteProbeTests
     [TestCase(50, 0, ExpectedResult = false)] // The queue may have drained during the pause.
     public bool Route_should_have_room_if_a_dense_probe_builds_no_queue(int pause, int delay)
     {
-        UsualRouteProbe probe = new(GossipProbe.At(0));
+        UsualRouteProbe probe = new(GossipProbe.At(0), TimeSpan.FromSeconds(5));
         probe.OnPublished(RumorBytes, RumorBytes, UsualRate, GossipProbe.At(5));
         probe.OnPublished(RumorBytes, 2 * RumorBytes, UsualRate, GossipProbe.At(6));
         probe.OnPublished(RumorBytes, 3 * RumorBytes, UsualRate, GossipProbe.At(6 + (pause / 1000.0)));

@@ -138,6 +138,27 @@ internal sealed class LimitedLinkTests
         });
 
     [Test]
+    public Task Steady_stream_that_needs_the_twin_trees_should_not_return_to_a_broadcast() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            const int PerSecond = 100;
+            Listener[] all = await StartAsync(cluster, 9, Upload);
+            TimeSpan start = cluster.Elapsed;
+            List<TimeSpan> delays = [];
+            for (int i = 0; i < 12 * PerSecond; i++)
+            {
+                TimeSpan due = start + Seconds((double)i / PerSecond);
+                await cluster.DelayAsync(due > cluster.Elapsed ? due - cluster.Elapsed : TimeSpan.Zero);
+                await all[0].PublishAsync(1, bytes: Upload / 2 / PerSecond);
+
+                // The stream needs the first seconds to move to the trees.
+                delays.Add(i < 3 * PerSecond ? TimeSpan.Zero : cluster.Elapsed - due);
+            }
+
+            Assert.That(delays.Max(), Is.LessThan(Seconds(0.3)));
+        });
+
+    [Test]
     public Task Single_message_should_take_one_hop_again_after_a_stream() => TestCluster.RunAsync(1, static async cluster =>
     {
         Listener[] all = await StartAsync(cluster, 8, Upload);

@@ -13,7 +13,7 @@ namespace NodeGroups.Gossip;
 /// <para>After a short pause, reaching that rate is enough to saturate the stream again. Its window has grown on the
 /// new route, and would block the usual route for seconds.</para>
 /// <para>The measured rate of the usual route can be too low: after a member has stalled, it is merely the stream's own
-/// rate. So the rate is used only from the second saturation in a row, and a <see cref="UsualRouteProbe"/> checks it.
+/// rate. So the rate is used only once that route has been late twice, and a <see cref="UsualRouteProbe"/> checks it.
 /// Amounts are bytes.</para>
 /// </remarks>
 internal sealed class SaturationDetector
@@ -22,6 +22,7 @@ internal sealed class SaturationDetector
     private const int SlicesPerWindow = 32;
 
     private static readonly TimeSpan s_saturationDuration = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan s_probeInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_rateRetention = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan s_longestBacklog = TimeSpan.FromMilliseconds(200);
 
@@ -30,6 +31,9 @@ internal sealed class SaturationDetector
     private UsualRouteProbe? _routeProbe;
     private double _usualRate;
     private bool _hasWaited;
+
+    /// <summary>When the saturation started, and the total bytes published by then.</summary>
+    private (MonotonicTime At, double Total) _start;
 
     /// <summary>When the usual route would have sent all published bytes, at half of its measured rate.</summary>
     private MonotonicTime _drainedAt = MonotonicTime.Zero;
@@ -60,13 +64,24 @@ internal sealed class SaturationDetector
     /// <summary>Records that half of the members have acknowledged a step.</summary>
     /// <param name="lateRate">The bytes per second that the route carried; null unless the acknowledgements were
     /// late.</param>
+    /// <param name="stepEnd">The total bytes published at the end of the step.</param>
     /// <param name="acked">The bytes that even the slowest member has acknowledged.</param>
     /// <param name="total">The total bytes published.</param>
     /// <param name="now">The time.</param>
-    public void OnAcked(double? lateRate, double acked, double total, MonotonicTime now)
+    public void OnAcked(double? lateRate, double stepEnd, double acked, double total, MonotonicTime now)
     {
         if (now < _until)
         {
+            // After a stall, members acknowledge their whole backlog at once. Only a full link is still working off its
+            // queue, and returning to it would block the stream for seconds.
+            bool isStillDraining = stepEnd <= _start.Total && now - _start.At >= MemberWindow.QueueDelay;
+            if (isStillDraining && lateRate is { } drained && double.IsInfinity(_usualRate))
+            {
+                // The link may be narrow only briefly, so the probe comes when the saturation would have ended.
+                _usualRate = drained;
+                _routeProbe = new UsualRouteProbe(now, s_saturationDuration);
+            }
+
             _laneProbe!.OnAcked(acked, total, _hasWaited, now);
         }
         else if (_hasWaited && lateRate is { } rate)
@@ -74,8 +89,9 @@ internal sealed class SaturationDetector
             // One late step may be due to a pause. So the first saturation ends as soon as the stream stops waiting. A
             // link that is really full causes a second saturation.
             _until = now + s_saturationDuration;
+            _start = (now, total);
             _usualRate = _laneProbe is null ? double.PositiveInfinity : rate;
-            _routeProbe = _laneProbe is null ? new UsualRouteProbe(now) : _routeProbe;
+            _routeProbe = _laneProbe is null ? new UsualRouteProbe(now, s_probeInterval) : _routeProbe;
             _laneProbe = new LaneProbe(rate, total);
         }
 

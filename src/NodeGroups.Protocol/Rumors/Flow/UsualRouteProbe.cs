@@ -13,7 +13,9 @@ namespace NodeGroups.Gossip;
 /// <para>A probe delays a stream that really needs its lanes, so the interval doubles after each probe. Amounts are
 /// bytes.</para>
 /// </remarks>
-internal sealed class UsualRouteProbe(MonotonicTime start)
+/// <param name="start">When the stream moved to its lanes.</param>
+/// <param name="firstInterval">The time without a wait after which the first probe is sent.</param>
+internal sealed class UsualRouteProbe(MonotonicTime start, TimeSpan firstInterval)
 {
     /// <summary>How long a probe occupies the usual route if the measured rate is right.</summary>
     private const double ProbeSeconds = 0.025;
@@ -25,11 +27,10 @@ internal sealed class UsualRouteProbe(MonotonicTime start)
     /// stream has paused, and its queue may have drained.</summary>
     private const double SlowestRateFraction = 0.5;
 
-    private static readonly TimeSpan s_firstInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan s_longestInterval = TimeSpan.FromSeconds(80);
 
-    private TimeSpan _interval = s_firstInterval;
-    private MonotonicTime _due = start + s_firstInterval;
+    private TimeSpan _interval = firstInterval;
+    private MonotonicTime _due = start + firstInterval;
 
     /// <summary>When the first rumor of the running probe was published; null before that.</summary>
     private MonotonicTime? _startedAt;
