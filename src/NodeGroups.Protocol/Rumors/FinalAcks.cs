@@ -5,7 +5,8 @@ namespace NodeGroups.Gossip;
 /// <summary>Delays this node's departure from a group until the members have acknowledged the rumors that it has
 /// published. Other members do not keep a rumor until every member has it; only its origin does.</summary>
 /// <remarks>No fixed timeout suits every size and link, so the wait lasts as long as members make progress.</remarks>
-internal sealed class FinalAcks(GroupScope group, UnackedSteps steps, RetainedPayloads payloads)
+internal sealed class FinalAcks(
+    GroupScope group, UnackedSteps steps, RetainedPayloads payloads, UnlistedJoiners joiners)
 {
     private static readonly TimeSpan s_stallTimeout = TimeSpan.FromSeconds(4);
 
@@ -43,7 +44,7 @@ internal sealed class FinalAcks(GroupScope group, UnackedSteps steps, RetainedPa
         bool isAcked = steps.CheckAcked(awaited, now) && !payloads.HasUnsentChunks(awaited, now);
         isAcked &= !ReviewMembers();
         bool isFetched = group.Node.Settings.AwaitsReceipts && now < payloads.FindNeededUntil(_last);
-        if (isFetched || (now < _end && !isAcked))
+        if (isFetched || joiners.AreAwaited(now) || (now < _end && !isAcked))
         {
             Next = now + group.Settings.RepairInterval;
         }
