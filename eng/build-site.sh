@@ -16,7 +16,7 @@ install -D tests/Campaigns/README.md "$source/tests/Campaigns/README.md"
 install -D benchmarks/README.md "$source/benchmarks/README.md"
 packages=(
   NodeGroups NodeGroups.Protocol NodeGroups.AspNetCore NodeGroups.Simulation NodeGroups.Testing
-  NodeGroups.FusionCache NodeGroups.HybridCache NodeGroups.ServiceDiscovery NodeGroups.SignalR
+  NodeGroups.Cron NodeGroups.FusionCache NodeGroups.HybridCache NodeGroups.ServiceDiscovery NodeGroups.SignalR
 )
 for package in "${packages[@]}"; do
   cp "artifacts/bin/$package/release/$package".{dll,xml} "$source/assemblies"

@@ -2,24 +2,20 @@ using Microsoft.EntityFrameworkCore;
 
 namespace WebFarm;
 
-/// <summary>Writes one report for each day that has ended, also if the job moves at midnight.</summary>
-internal sealed class NightlyReport(ShopContext database, TimeProvider clock) : BackgroundService
+/// <summary>Writes one report for each day that has ended.</summary>
+internal sealed class NightlyReport(ShopContext database)
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task WriteAsync(DateTimeOffset due, CancellationToken stop)
     {
-        using PeriodicTimer minutes = new(TimeSpan.FromMinutes(1), clock);
-        do
+        // Continuing after the last report makes a repeated run harmless, and covers nights without an instance.
+        DateOnly today = DateOnly.FromDateTime(due.Date);
+        DateOnly? last = await database.Reports.MaxAsync(report => (DateOnly?)report.Day, stop);
+        for (DateOnly day = last?.AddDays(1) ?? today.AddDays(-1); day < today; day = day.AddDays(1))
         {
-            DateOnly today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
-            DateOnly? last = await database.Reports.MaxAsync(report => (DateOnly?)report.Day, stoppingToken);
-            for (DateOnly day = last?.AddDays(1) ?? today.AddDays(-1); day < today; day = day.AddDays(1))
-            {
-                // The day is the table's key, so the database refuses a second run with all that it has changed.
-                int orders = await database.Orders.CountAsync(order => order.Day == day, stoppingToken);
-                database.Reports.Add(new Report(day, orders));
-                await database.SaveChangesAsync(stoppingToken);
-            }
+            // The day is the table's key, so the database refuses a concurrent run with all that it has changed.
+            int orders = await database.Orders.CountAsync(order => order.Day == day, stop);
+            database.Reports.Add(new Report(day, orders));
+            await database.SaveChangesAsync(stop);
         }
-        while (await minutes.WaitForNextTickAsync(stoppingToken));
     }
 }

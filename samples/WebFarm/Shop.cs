@@ -33,7 +33,8 @@ public static class Shop
         services.AddSignalR().AddNodeGroups();
         services.AddHybridCache().AddNodeGroups();
         services.AddNodeGroupsOutputCache();
-        services.AddHostedServiceOnOne<NightlyReport>("nightly-report");
+        services.AddScoped<NightlyReport>().AddNodeGroupsCronJob("nightly-report", "0 2 * * *", TimeZoneInfo.Utc,
+            (NightlyReport report, DateTimeOffset due, CancellationToken stop) => report.WriteAsync(due, stop));
 
         // Bound as options, a mistyped value is refused, and the last good one stays.
         services.Configure<ShopOptions>(builder.Configuration.GetSection("Shop"));

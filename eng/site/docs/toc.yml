@@ -16,6 +16,7 @@
 - href: gossip.md
 - href: values.md
 - href: shared-configuration.md
+- href: cron.md
 - href: owners.md
 - href: testing.md
 - name: Operating

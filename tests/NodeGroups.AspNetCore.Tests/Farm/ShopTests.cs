@@ -72,21 +72,25 @@ internal sealed class ShopTests
         });
 
     [Test]
-    public Task Report_should_be_written_although_no_instance_runs_at_midnight() =>
+    public Task Reports_should_be_written_also_for_a_night_without_an_instance() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
             cluster.TimeLimit = TimeSpan.FromDays(3);
+            await DelayUntilNightAsync(day: 0);
             using SqliteConnection database = await StartShopsAsync(cluster);
             await (await FillBasketAsync(cluster)).SubmitAsync("/order", "address", "Main Street 1");
+            await cluster.DelayAsync(TimeSpan.FromMinutes(2));
             await Task.WhenAll(cluster.Hosts.Select(cluster.StopAsync));
 
-            await cluster.DelayAsync(TimeSpan.FromDays(2));
+            await DelayUntilNightAsync(day: 2);
             await Task.WhenAll(cluster.Hosts.Select(cluster.RestartAsync));
-            await cluster.DelayAsync(TimeSpan.FromMinutes(3));
+            await cluster.DelayAsync(TimeSpan.FromMinutes(2));
 
             using IServiceScope scope = cluster.Hosts[0].Services.CreateScope();
             IQueryable<Report> reports = scope.ServiceProvider.GetRequiredService<ShopContext>().Reports;
             Assert.That(reports.OrderBy(report => report.Day).Select(report => report.Orders).ToArray(), Is.EqualTo([0, 1, 0]));
+
+            Task DelayUntilNightAsync(int day) => cluster.DelayAsync(new TimeSpan(day, 1, 59, 0) - cluster.Elapsed);
         });
 
     /// <returns>A connection that keeps the database in memory.</returns>
