@@ -131,8 +131,9 @@ public sealed partial class TestCluster : IAsyncDisposable
 
         HostApplicationBuilder Create()
         {
+            // The hosts are instances of one application, which share their keys by its name.
             HostApplicationBuilder builder =
-                Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = name });
+                Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ApplicationName = "TestApplication" });
             builder.Logging.SetMinimumLevel(LogLevel.Information);
             configure?.Invoke(builder);
             return builder;
