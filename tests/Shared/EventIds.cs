@@ -26,6 +26,10 @@ internal static class EventIds
     public const int AlsoInContainer = 1760;
     public const int ChannelMemberLeftBehind = 1804;
     public const int RoleUnconfirmed = 1826;
+    public const int ForwardedRequestBroken = 1850;
+    public const int EndpointNotRouted = 1853;
+    public const int KeyLost = 1854;
+    public const int KeysAbandoned = 1855;
     public const int CacheCleared = 1900;
     public const int CacheNotHandedOver = 1961;
     public const int CacheLateAnswer = 1967;

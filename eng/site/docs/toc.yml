@@ -8,6 +8,7 @@
 - href: distributed-cache.md
 - href: caches.md
 - href: signalr.md
+- href: routing.md
 - href: rate-limits.md
 - href: service-discovery.md
 - name: Programming
@@ -61,5 +62,6 @@
 - href: internals/distributed-cache.md
 - href: internals/flow-control.md
 - href: internals/repair.md
+- href: internals/routing.md
 - href: internals/wire-format.md
 - href: internals/measurements.md

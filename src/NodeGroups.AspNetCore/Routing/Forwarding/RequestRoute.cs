@@ -1,0 +1,52 @@
+using Microsoft.AspNetCore.Http;
+
+namespace NodeGroups.Routing;
+
+/// <summary>The feature that records where a request runs. Routing decides that, and the outermost middleware acts on
+/// it.</summary>
+/// <param name="arrival">The request before any middleware; null if another instance has forwarded it.</param>
+internal sealed class RequestRoute(Arrival? arrival)
+{
+    private KeyPin? _pin;
+    private CancellationTokenRegistration _cutIfLost;
+
+    public Arrival? Arrival => arrival;
+
+    public bool IsForwarded => arrival is null;
+
+    /// <summary>Gets or sets whether the request has matched a routed endpoint. Later matches are for error
+    /// pages.</summary>
+    public bool IsDecided { get; set; }
+
+    /// <summary>Gets or sets whether this instance refuses a forwarded request.</summary>
+    public bool IsRefused { get; set; }
+
+    /// <summary>Gets or sets the request on another instance, whose response has started.</summary>
+    public OutgoingRequest? Outgoing { get; set; }
+
+    /// <summary>Gets or sets the status with which this instance answers in place of the application.</summary>
+    public int? FailureStatus { get; set; }
+
+    /// <summary>Keeps a key here until <see cref="ReleaseKey"/>.</summary>
+    /// <remarks>A socket or an event stream whose key is lost would wait for commands that go elsewhere. So it is cut,
+    /// and its client reconnects to the new holder.</remarks>
+    public void KeepKey(KeyPin pin, HttpContext http)
+    {
+        _pin = pin;
+        _cutIfLost = pin.Lost.UnsafeRegister(
+            static state =>
+            {
+                if (state is HttpContext { Response.HasStarted: true } streaming)
+                {
+                    streaming.Abort();
+                }
+            },
+            http);
+    }
+
+    public void ReleaseKey()
+    {
+        _cutIfLost.Dispose();
+        _pin?.Dispose();
+    }
+}

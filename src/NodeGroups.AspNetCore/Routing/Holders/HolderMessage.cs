@@ -1,0 +1,114 @@
+namespace NodeGroups.Routing;
+
+/// <summary>The kinds of <see cref="HolderMessage"/>. The numbers are part of the wire format.</summary>
+internal enum HolderMessageKind : byte
+{
+    /// <summary>Requests a free key from its owner, or else the key's holder.</summary>
+    Query = 0,
+
+    /// <summary>Names the holder, which is the requester for a grant, or none if the owner cannot decide yet.</summary>
+    Reply = 1,
+    Release = 2,
+
+    /// <summary>Requests a report for the sender's epoch.</summary>
+    ReportRequest = 3,
+
+    /// <summary>A page of the sender's keys that the receiver owns. It is also a <see cref="ReportRequest"/>.</summary>
+    Report = 4,
+
+    /// <summary>Another instance holds the key too, and has had it for less time.</summary>
+    Lose = 5,
+}
+
+/// <summary>A key in a report. An age needs no synchronized clocks.</summary>
+internal readonly record struct ReportedKey(KeyHash Key, TimeSpan Age);
+
+/// <summary>A message between the holders and the owners of keys. Each kind uses some of the fields.</summary>
+/// <param name="Kind">The kind.</param>
+/// <param name="View">The <see cref="HolderView.Hash"/> of the sender.</param>
+internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
+{
+    public KeyHash Key { get; init; }
+
+    /// <summary>Gets the number of a query, or the sender's epoch in a report and its request.</summary>
+    public long Number { get; init; }
+
+    public NodeId Holder { get; init; }
+
+    /// <summary>Gets the receiver's epoch for which a report was made.</summary>
+    public long RequestedEpoch { get; init; }
+
+    public int Page { get; init; }
+
+    public bool IsLastPage { get; init; }
+
+    public IReadOnlyList<ReportedKey> Keys { get; init; } = [];
+
+    public static HolderMessage Read(ReadOnlyMemory<byte> bytes)
+    {
+        using BinaryReader reader = HeadFormat.CreateReader(bytes.ToArray());
+        HolderMessage message = new((HolderMessageKind)reader.ReadByte(), reader.ReadUInt64())
+        {
+            Key = ReadKey(reader),
+            Number = reader.Read7BitEncodedInt64(),
+        };
+        return message.Kind switch
+        {
+            HolderMessageKind.Reply => message with { Holder = new NodeId(reader.ReadUInt64(), reader.ReadUInt64()) },
+            HolderMessageKind.Report => message with
+            {
+                RequestedEpoch = reader.Read7BitEncodedInt64(),
+                Page = reader.Read7BitEncodedInt(),
+                IsLastPage = reader.ReadBoolean(),
+                Keys = ReadKeys(reader),
+            },
+            _ => message,
+        };
+    }
+
+    public ArraySegment<byte> Write()
+    {
+        using BinaryWriter writer = new(new MemoryStream());
+        writer.Write((byte)Kind);
+        writer.Write(View);
+        Write(writer, Key);
+        writer.Write7BitEncodedInt64(Number);
+        if (Kind == HolderMessageKind.Reply)
+        {
+            writer.Write(Holder.High);
+            writer.Write(Holder.Low);
+        }
+        else if (Kind == HolderMessageKind.Report)
+        {
+            writer.Write7BitEncodedInt64(RequestedEpoch);
+            writer.Write7BitEncodedInt(Page);
+            writer.Write(IsLastPage);
+            foreach (ReportedKey key in Keys)
+            {
+                Write(writer, key.Key);
+                writer.Write(key.Age.Ticks);
+            }
+        }
+
+        return writer.GetWritten();
+    }
+
+    private static KeyHash ReadKey(BinaryReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
+
+    private static List<ReportedKey> ReadKeys(BinaryReader reader)
+    {
+        List<ReportedKey> keys = [];
+        while (reader.BaseStream.Position < reader.BaseStream.Length)
+        {
+            keys.Add(new ReportedKey(ReadKey(reader), new TimeSpan(reader.ReadInt64())));
+        }
+
+        return keys;
+    }
+
+    private static void Write(BinaryWriter writer, KeyHash key)
+    {
+        writer.Write(key.High);
+        writer.Write(key.Low);
+    }
+}

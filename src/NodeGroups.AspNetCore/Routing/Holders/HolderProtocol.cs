@@ -1,0 +1,389 @@
+namespace NodeGroups.Routing;
+
+/// <summary>Decides which keys this instance holds, and answers for the keys that it owns. It never waits.
+/// Thread-safe.</summary>
+/// <remarks>All messages to one instance keep their order, so a release cannot overtake a query, and a report replaces
+/// exactly what was granted before it. docs/internals/routing.md has the rules and their reasons.</remarks>
+/// <param name="self">This node.</param>
+/// <param name="send">Queues a message for another instance, without calling back.</param>
+/// <param name="limits">The limits.</param>
+/// <param name="time">The clock.</param>
+/// <param name="onLost">Runs for each key that is lost to another holder.</param>
+internal sealed class HolderProtocol(
+    NodeId self, Action<Member, HolderMessage> send, RoutingLimits limits, TimeProvider time, Action onLost)
+{
+    /// <summary>A page of this many keys fits into one batch of the channel.</summary>
+    private const int KeysPerPage = 2048;
+
+    /// <summary>After a pause of this length, other instances may have declared this one dead.</summary>
+    private static readonly TimeSpan s_stallDuration = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _lock = new();
+    private readonly long _origin = time.GetTimestamp();
+    private readonly KeyDirectory _directory = new(self);
+    private readonly Dictionary<KeyHash, HeldKey> _held = [];
+    private readonly Dictionary<KeyHash, KeyQuery> _queries = [];
+
+    /// <summary>The epoch of each member for which this instance has reported during its own current epoch.</summary>
+    private readonly Dictionary<NodeId, long> _reportedEpochs = [];
+
+    /// <summary>Null before <see cref="Start"/>, and after <see cref="Close"/>.</summary>
+    private HolderView? _view;
+
+    /// <summary>Returns whether the view has all instances that were there first; null after the first
+    /// agreement.</summary>
+    private Func<HolderView, bool>? _isViewComplete;
+    private TimeSpan _now;
+    private long _lastQuery;
+    private bool _isInDoubt;
+    private bool _isClosed;
+
+    public int HeldCount => _held.Count;
+
+    /// <summary>Gets the number of keys whose holders this instance knows as their owner.</summary>
+    public int OwnedCount => _directory.Count;
+
+    /// <param name="view">The first view.</param>
+    /// <param name="isViewComplete">Keeps two instances that start together from each agreeing with itself.</param>
+    public void Start(HolderView view, Func<HolderView, bool> isViewComplete)
+    {
+        lock (_lock)
+        {
+            Enter();
+            _isViewComplete = isViewComplete;
+            StartEpoch(view, trustsPast: false);
+        }
+    }
+
+    /// <summary>Gives up all keys.</summary>
+    /// <returns>The number of keys that were still held.</returns>
+    public int Close()
+    {
+        lock (_lock)
+        {
+            (_view, _isClosed) = (null, true);
+            int count = _held.Count;
+            foreach (HeldKey key in _held.Values)
+            {
+                key.OnLost();
+            }
+
+            _held.Clear();
+            WithdrawQueries(owner: null);
+            return count;
+        }
+    }
+
+    public void OnView(HolderView view)
+    {
+        lock (_lock)
+        {
+            if (Enter() && view.Hash != _view!.Hash && view.Contains(self))
+            {
+                StartEpoch(view, trustsPast: true);
+            }
+        }
+    }
+
+    public void OnGap()
+    {
+        lock (_lock)
+        {
+            if (Enter())
+            {
+                StartEpoch(_view!, trustsPast: false);
+            }
+        }
+    }
+
+    /// <summary>Shows that the process is running, and repeats the requests that a channel has dropped because their
+    /// receiver had not opened it yet.</summary>
+    public void Tick()
+    {
+        lock (_lock)
+        {
+            if (Enter())
+            {
+                RequestReports();
+                CheckAgreement();
+            }
+        }
+    }
+
+    public void Receive(Member sender, HolderMessage message)
+    {
+        lock (_lock)
+        {
+            if (Enter())
+            {
+                Handle(sender, message);
+            }
+        }
+    }
+
+    /// <summary>Pins a key if it is here, and otherwise queries its owner.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="mustBeInUse">Whether to leave a key alone that only brief pins keep here. During a shutdown,
+    /// overlapping requests could otherwise keep it for ever.</param>
+    /// <param name="kind">The kind of pin.</param>
+    /// <param name="query">The query, which the caller must pass to <see cref="EndQuery"/>; null if there is a pin, or
+    /// if the caller has to try again later.</param>
+    /// <exception cref="ObjectDisposedException">This instance has stopped.</exception>
+    /// <exception cref="InvalidOperationException">This instance holds as many keys as it may.</exception>
+    public KeyPin? TryPinOrQuery(KeyHash key, PinKind kind, bool mustBeInUse, out KeyQuery? query)
+    {
+        query = null;
+        lock (_lock)
+        {
+            ObjectDisposedException.ThrowIf(_isClosed, typeof(IHolders));
+            if (TryPin(key, kind, mustBeInUse) is { } pin)
+            {
+                return pin;
+            }
+
+            if (_view is not null && !_isInDoubt && !_held.ContainsKey(key))
+            {
+                query = JoinQuery(key);
+            }
+
+            return null;
+        }
+    }
+
+    /// <inheritdoc cref="TryPinOrQuery"/>
+    public KeyPin? TryPin(KeyHash key, PinKind kind, bool mustBeInUse)
+    {
+        lock (_lock)
+        {
+            bool isUsable = Enter() && !_isInDoubt;
+            return isUsable && _held.TryGetValue(key, out HeldKey? held) && (held.IsInLastingUse || !mustBeInUse)
+                ? Pin(held, kind)
+                : null;
+        }
+    }
+
+    /// <summary>Adds the exclusive hold to a key that a pin keeps here.</summary>
+    /// <returns>Null if the key has a hold, or was lost.</returns>
+    public KeyPin? TryHold(HeldKey key)
+    {
+        lock (_lock)
+        {
+            return key.HasHold || key.Lost.IsCancellationRequested ? null : Pin(key, PinKind.Hold);
+        }
+    }
+
+    public void EndQuery(KeyQuery query)
+    {
+        lock (_lock)
+        {
+            if (--query.Callers == 0)
+            {
+                query.Grant?.Dispose();
+            }
+        }
+    }
+
+    public void Unpin(HeldKey key, PinKind kind)
+    {
+        lock (_lock)
+        {
+            key.CountPin(kind, -1);
+            if (!key.IsPinned && _held.GetValueOrDefault(key.Hash) == key)
+            {
+                _held.Remove(key.Hash);
+                Send(key.Owner, new HolderMessage(HolderMessageKind.Release, _view!.Hash) { Key = key.Hash });
+            }
+        }
+    }
+
+    /// <summary>Reads the clock. After a stall, this instance serves no key until all others have reported.</summary>
+    /// <returns>Whether this instance is running.</returns>
+    private bool Enter()
+    {
+        TimeSpan before = _now;
+        _now = time.GetElapsedTime(_origin);
+        if (_view is not null && _now - before > s_stallDuration)
+        {
+            _isInDoubt = true;
+            StartEpoch(_view, trustsPast: false);
+        }
+
+        return _view is not null;
+    }
+
+    private KeyPin Pin(HeldKey key, PinKind kind)
+    {
+        key.CountPin(kind, 1);
+        return new KeyPin(this, key, kind);
+    }
+
+    private KeyQuery JoinQuery(KeyHash key)
+    {
+        if (_queries.TryGetValue(key, out KeyQuery? query))
+        {
+            query.Callers++;
+            return query;
+        }
+
+        if (_held.Count + _queries.Count >= limits.Keys)
+        {
+            throw new InvalidOperationException(
+                $"This instance holds {limits.Keys} keys, which is the limit. Dispose the holds of idle keys.");
+        }
+
+        query = _queries[key] = new KeyQuery(++_lastQuery, _view!.FindOwner(key)) { Callers = 1 };
+        Send(query.Owner, new HolderMessage(HolderMessageKind.Query, _view.Hash) { Key = key, Number = query.Number });
+        return query;
+    }
+
+    private void StartEpoch(HolderView view, bool trustsPast)
+    {
+        _view = view;
+        _directory.StartEpoch(view, trustsPast);
+        _reportedEpochs.Clear();
+        WithdrawQueries(owner: null);
+        foreach (HeldKey key in _held.Values)
+        {
+            key.Owner = view.FindOwner(key.Hash);
+        }
+
+        RequestReports();
+    }
+
+    private void RequestReports()
+    {
+        foreach (Member member in _view!.Members.Where(member => !_directory.HasReported(member.Id)))
+        {
+            Send(member, new HolderMessage(HolderMessageKind.ReportRequest, _view.Hash) { Number = _directory.Epoch });
+        }
+    }
+
+    private void WithdrawQueries(NodeId? owner)
+    {
+        foreach ((KeyHash key, KeyQuery query) in _queries)
+        {
+            if (owner is null || query.Owner.Id == owner)
+            {
+                _queries.Remove(key);
+                query.Reply.SetResult(NodeId.None);
+            }
+        }
+    }
+
+    private void Send(Member receiver, HolderMessage message)
+    {
+        if (receiver.Id == self)
+        {
+            Handle(receiver, message);
+        }
+        else
+        {
+            send(receiver, message);
+        }
+    }
+
+    private void Handle(Member sender, HolderMessage message)
+    {
+        // The instance whose view changes last starts the exchange of reports, so other views can be ignored.
+        bool isSameView = message.View == _view!.Hash;
+        switch (message.Kind)
+        {
+            case HolderMessageKind.Query:
+                NodeId holder = isSameView ? _directory.FindOrGrant(message.Key, sender.Id, _now) : NodeId.None;
+                Send(sender, message with { Kind = HolderMessageKind.Reply, Holder = holder });
+                break;
+            case HolderMessageKind.Reply:
+                OnReply(message);
+                break;
+            case HolderMessageKind.Release:
+                _directory.Release(message.Key, sender.Id);
+                break;
+            case HolderMessageKind.ReportRequest when isSameView:
+                ReportOnce(sender, message.Number);
+                break;
+            case HolderMessageKind.Report when isSameView:
+                OnReport(sender, message);
+                break;
+            case HolderMessageKind.Lose when isSameView && _held.Remove(message.Key, out HeldKey? lost):
+                lost.OnLost();
+                onLost();
+                break;
+        }
+    }
+
+    private void OnReply(HolderMessage reply)
+    {
+        if (!_queries.TryGetValue(reply.Key, out KeyQuery? query) || query.Number != reply.Number)
+        {
+            return;
+        }
+
+        _queries.Remove(reply.Key);
+        if (reply.Holder == self)
+        {
+            query.Grant = Pin(_held[reply.Key] = new HeldKey(reply.Key, query.Owner, _now), PinKind.Brief);
+        }
+
+        if (query.Callers == 0)
+        {
+            query.Grant?.Dispose();
+        }
+
+        query.Reply.SetResult(reply.Holder);
+    }
+
+    /// <remarks>A report replaces all that its receiver knows of this instance, so it also cancels the grants that are
+    /// on their way.</remarks>
+    private void ReportOnce(Member owner, long epoch)
+    {
+        if (_reportedEpochs.GetValueOrDefault(owner.Id) == epoch)
+        {
+            return;
+        }
+
+        _reportedEpochs[owner.Id] = epoch;
+        WithdrawQueries(owner.Id);
+        ReportedKey[][] pages =
+        [
+            .. _held.Values.Where(key => key.Owner.Id == owner.Id)
+                .Select(key => new ReportedKey(key.Hash, _now - key.Since)).Chunk(KeysPerPage).DefaultIfEmpty([]),
+        ];
+        for (int page = 0; page < pages.Length; page++)
+        {
+            Send(owner, new HolderMessage(HolderMessageKind.Report, _view!.Hash)
+            {
+                Number = _directory.Epoch,
+                RequestedEpoch = epoch,
+                Page = page,
+                IsLastPage = page == pages.Length - 1,
+                Keys = pages[page],
+            });
+        }
+    }
+
+    private void OnReport(Member sender, HolderMessage page)
+    {
+        ReportOnce(sender, page.Number);
+        if (page.RequestedEpoch != _directory.Epoch)
+        {
+            return;
+        }
+
+        foreach ((KeyHash key, NodeId loser) in _directory.AddPage(sender.Id, page, _now))
+        {
+            Member receiver = _view!.Members.First(member => member.Id == loser);
+            Send(receiver, new HolderMessage(HolderMessageKind.Lose, _view.Hash) { Key = key });
+        }
+
+        CheckAgreement();
+    }
+
+    private void CheckAgreement()
+    {
+        if (_view!.Members.All(member => _directory.HasReported(member.Id)) && _isViewComplete?.Invoke(_view) != false)
+        {
+            (_isViewComplete, _isInDoubt) = (null, false);
+            _directory.OnAgreed(_view);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+namespace NodeGroups.Routing;
+
+/// <summary>An owner's copy of who holds its keys, and its knowledge of which keys it may grant. The holders are the
+/// truth, and report their keys again in each <em>epoch</em>. Not thread-safe.</summary>
+/// <remarks>An epoch starts with each change of the view, and whenever messages may have been missed. The instances
+/// <em>agree</em> once all have reported for this epoch and in this view.</remarks>
+internal sealed class KeyDirectory(NodeId self)
+{
+    /// <summary>More changes without an agreement make this instance wait for one.</summary>
+    private const int RememberedViewsLimit = 16;
+
+    private readonly Dictionary<KeyHash, Entry> _entries = [];
+    private readonly Dictionary<NodeId, List<ReportedKey>> _unfinishedReports = [];
+    private readonly HashSet<NodeId> _reported = [];
+
+    /// <summary>The view of the last agreement, and all later ones. It is empty if no agreement can be trusted.</summary>
+    private readonly List<HolderView> _sinceAgreement = [];
+
+    public long Epoch { get; private set; }
+
+    public int Count => _entries.Count;
+
+    public bool HasReported(NodeId member) => _reported.Contains(member);
+
+    /// <param name="view">The view of the new epoch.</param>
+    /// <param name="trustsPast">False if other instances may have continued without this one.</param>
+    public void StartEpoch(HolderView view, bool trustsPast)
+    {
+        Epoch++;
+        _reported.Clear();
+        _unfinishedReports.Clear();
+        if (!trustsPast || _sinceAgreement.Count is 0 or >= RememberedViewsLimit)
+        {
+            _sinceAgreement.Clear();
+        }
+        else
+        {
+            _sinceAgreement.Add(view);
+        }
+
+        HashSet<NodeId> members = [.. view.Members.Select(static member => member.Id)];
+        RemoveWhere(holder => !members.Contains(holder));
+    }
+
+    public void OnAgreed(HolderView view)
+    {
+        _sinceAgreement.Clear();
+        _sinceAgreement.Add(view);
+    }
+
+    /// <summary>Returns a key's holder, and grants a free key to a requester that has this instance's view.</summary>
+    /// <returns>None if another owner may have granted the key.</returns>
+    public NodeId FindOrGrant(KeyHash key, NodeId requester, TimeSpan now)
+    {
+        if (_entries.TryGetValue(key, out Entry entry) && entry.Holder != requester)
+        {
+            return entry.Holder;
+        }
+
+        if (_sinceAgreement.Count == 0 || _sinceAgreement.Exists(view => view.FindOwner(key).Id != self))
+        {
+            return NodeId.None;
+        }
+
+        _entries[key] = new Entry(requester, now, Epoch);
+        return requester;
+    }
+
+    public void Release(KeyHash key, NodeId holder)
+    {
+        if (_entries.TryGetValue(key, out Entry entry) && entry.Holder == holder)
+        {
+            _entries.Remove(key);
+        }
+    }
+
+    /// <summary>Takes a page of a report for this epoch. The last page replaces all keys of the sender at once, so that
+    /// none is granted meanwhile.</summary>
+    /// <returns>The keys that have two holders, each with the holder that must give it up.</returns>
+    public List<(KeyHash Key, NodeId Loser)> AddPage(NodeId sender, HolderMessage page, TimeSpan now)
+    {
+        if (page.Page == 0)
+        {
+            _unfinishedReports[sender] = [];
+        }
+
+        List<ReportedKey>? keys = _unfinishedReports.GetValueOrDefault(sender);
+        keys?.AddRange(page.Keys);
+        if (keys is null || !page.IsLastPage)
+        {
+            return [];
+        }
+
+        _unfinishedReports.Remove(sender);
+        _reported.Add(sender);
+        return Replace(sender, keys, now);
+    }
+
+    private List<(KeyHash Key, NodeId Loser)> Replace(NodeId holder, List<ReportedKey> keys, TimeSpan now)
+    {
+        RemoveWhere(other => other == holder);
+        List<(KeyHash, NodeId)> contested = [];
+        foreach ((KeyHash key, TimeSpan age) in keys)
+        {
+            // An entry of an earlier epoch may be outdated. If it is not, its holder's report contests the key.
+            Entry reported = new(holder, now - age, Epoch);
+            if (_entries.TryGetValue(key, out Entry other) && other.Epoch == Epoch)
+            {
+                // The older hold is lost, because the newer one was granted by instances that had given up on it.
+                (Entry older, reported) = other.Since < reported.Since ? (other, reported) : (reported, other);
+                contested.Add((key, older.Holder));
+            }
+
+            _entries[key] = reported;
+        }
+
+        return contested;
+    }
+
+    private void RemoveWhere(Func<NodeId, bool> isHolder)
+    {
+        foreach ((KeyHash key, Entry entry) in _entries)
+        {
+            if (isHolder(entry.Holder))
+            {
+                _entries.Remove(key);
+            }
+        }
+    }
+
+    private readonly record struct Entry(NodeId Holder, TimeSpan Since, long Epoch);
+}

@@ -1,0 +1,137 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing;
+
+namespace NodeGroups.Routing;
+
+/// <summary>Finds the instance on which a request has to run, and has it sent there. Only the instance with the
+/// client's connection forwards, so a request makes at most one hop. Thread-safe.</summary>
+/// <param name="node">This node.</param>
+/// <param name="holders">The keys.</param>
+/// <param name="forwarder">Sends requests.</param>
+/// <param name="time">The clock.</param>
+/// <param name="diagnostics">The log and the metrics.</param>
+/// <param name="stopping">Cancelled when the application starts to shut down.</param>
+internal sealed class RequestRouter(
+    INode node,
+    Holders holders,
+    RequestForwarder forwarder,
+    TimeProvider time,
+    RoutingDiagnostics diagnostics,
+    CancellationToken stopping)
+{
+    private const int ImmediateRetries = 4;
+
+    private readonly HolderCache _cache = new();
+
+    /// <returns>Whether the request runs here. If not, the route says what to do instead.</returns>
+    public ValueTask<bool> RouteAsync(HttpContext http, RequestRoute route, Endpoint endpoint, RouteValueDictionary? values) =>
+        endpoint.Metadata.GetMetadata<KeyTemplate>() is { } template
+            ? RouteByKeyAsync(http, route, KeyHash.Of(template.Format(values)))
+            : RouteHubAsync(http, route, endpoint);
+
+    private static bool Refuse(RequestRoute route)
+    {
+        route.IsRefused = true;
+        return false;
+    }
+
+    private async ValueTask<bool> RouteHubAsync(HttpContext http, RequestRoute route, Endpoint endpoint)
+    {
+        bool hasToken = HubRoutes.IsHub(endpoint) && !HubRoutes.IsNegotiation(endpoint) && HubRoutes.HasToken(http.Request);
+        NodeId instance = hasToken ? HubRoutes.FindInstanceOfToken(http.Request)
+            : HubRoutes.IsForCircuits(endpoint) ? HubRoutes.FindInstanceOfCircuits(http.Request)
+            : NodeId.None;
+        if (instance == node.Id && hasToken)
+        {
+            HubRoutes.RemoveInstanceFromToken(http.Request, instance);
+            return true;
+        }
+
+        if (route.IsForwarded)
+        {
+            // A new connection must not start on an instance that is closing its connections.
+            return (instance == node.Id && !stopping.IsCancellationRequested) || Refuse(route);
+        }
+
+        // For an unknown instance, SignalR answers here as it does for any connection that has ended.
+        bool isEndless = HubRoutes.IsHub(endpoint) && !HttpMethods.IsPost(http.Request.Method)
+            && !HttpMethods.IsDelete(http.Request.Method);
+        return instance.IsNone || !await forwarder.TryForwardAsync(http, route, instance, isEndless).ConfigureAwait(false);
+    }
+
+    private async ValueTask<bool> RouteByKeyAsync(HttpContext http, RequestRoute route, KeyHash key)
+    {
+        if (holders.TryPin(key) is { } pin)
+        {
+            route.KeepKey(pin, http);
+            return true;
+        }
+
+        if (route.IsForwarded)
+        {
+            return Refuse(route);
+        }
+
+        try
+        {
+            return await FindHolderAsync(http, route, key).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is TimeoutException or InvalidOperationException)
+        {
+            diagnostics.OnUnavailable(exception.Message);
+        }
+        catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+        {
+            // The client is gone.
+        }
+
+        route.FailureStatus = StatusCodes.Status503ServiceUnavailable;
+        return false;
+    }
+
+    /// <returns>Whether this instance has become the holder.</returns>
+    private async ValueTask<bool> FindHolderAsync(HttpContext http, RequestRoute route, KeyHash key)
+    {
+        long started = time.GetTimestamp();
+        if (_cache.Find(key) is { IsNone: false } cached && await TryForwardAsync(cached).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        for (int attempt = 0; time.GetElapsedTime(started) < Holders.Timeout; attempt++)
+        {
+            KeyLocation location = await holders.LocateAsync(key, isRequest: true, started, http.RequestAborted)
+                .ConfigureAwait(false);
+            if (location.Pin is { } pin)
+            {
+                route.KeepKey(pin, http);
+                return true;
+            }
+
+            _cache.Set(key, location.Holder);
+            if (await TryForwardAsync(location.Holder).ConfigureAwait(false))
+            {
+                return false;
+            }
+
+            // The first refusals usually mean that the holder has just released the key.
+            if (attempt >= ImmediateRetries)
+            {
+                await Task.Delay(Holders.RetryDelay, time, http.RequestAborted).ConfigureAwait(false);
+            }
+        }
+
+        throw new TimeoutException($"The holder of its key did not accept it within {Holders.Timeout.TotalSeconds} seconds.");
+
+        async ValueTask<bool> TryForwardAsync(NodeId holder)
+        {
+            bool isHandled = await forwarder.TryForwardAsync(http, route, holder, isEndless: false).ConfigureAwait(false);
+            if (route.Outgoing is null)
+            {
+                _cache.Remove(key);
+            }
+
+            return isHandled;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace NodeGroups.Routing;
+
+/// <summary>The streams between this instance and another one, until either loses the other. Thread-safe.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore's wait handle is never used.")]
+internal sealed class HopLink
+{
+    /// <summary>The size from which a data frame needs a slot.</summary>
+    public const int LargeFrameBytes = 4096;
+
+    /// <summary>A channel is one queue. Further large frames wait in their streams, so that a small request does not
+    /// wait behind all downloads.</summary>
+    private const int LargeFramesInFlight = 8;
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<long, HopStream> _streams = [];
+    private readonly SemaphoreSlim _slots = new(LargeFramesInFlight);
+    private readonly TaskCompletionSource _closingSeen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isPeerClosing;
+    private bool _isBroken;
+
+    public HopLink(Member peer, Func<Member, ReadOnlyMemory<byte>, ValueTask<bool>> send, Action<HopLink> onFailed)
+    {
+        Peer = peer;
+        Sender = new FrameSender(message => send(peer, message), () => onFailed(this));
+    }
+
+    public Member Peer { get; }
+
+    public FrameSender Sender { get; }
+
+    /// <summary>Gets whether the other instance accepts no further streams.</summary>
+    public bool IsPeerClosing => Volatile.Read(ref _isPeerClosing);
+
+    /// <summary>Opens a stream for a request of this instance.</summary>
+    /// <returns>Null if the other instance is shutting down or lost.</returns>
+    public HopStream? TryOpen(long number, ReadOnlySpan<byte> head, ReceiveWindow window)
+    {
+        // In the lock, so that no stream follows the confirmation of a shutdown.
+        lock (_lock)
+        {
+            HopStream? stream = _isPeerClosing ? null : TryAdd(number, window);
+            stream?.Post(FrameKind.Open, head);
+            return stream;
+        }
+    }
+
+    /// <returns>Null if the link is broken.</returns>
+    public HopStream? TryAdd(long number, ReceiveWindow window)
+    {
+        lock (_lock)
+        {
+            return _isBroken ? null : _streams[number] = new HopStream(this, number, window);
+        }
+    }
+
+    public void Remove(long number)
+    {
+        lock (_lock)
+        {
+            _streams.Remove(number);
+        }
+    }
+
+    /// <summary>Waits until a large frame may be sent.</summary>
+    /// <returns>False if the stream was aborted first.</returns>
+    public async ValueTask<bool> WaitForSlotAsync(CancellationToken aborted)
+    {
+        Task waiting = _slots.WaitAsync(aborted);
+        await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return waiting.IsCompletedSuccessfully;
+    }
+
+    /// <summary>Announces this instance's shutdown.</summary>
+    /// <returns>A task that completes when all streams that the other instance will open have arrived.</returns>
+    public Task AnnounceClosingAsync()
+    {
+        Sender.Post(FrameKind.Closing, 0, []);
+        return _closingSeen.Task;
+    }
+
+    /// <summary>Handles a frame that opens no stream.</summary>
+    public void OnFrame(FrameKind kind, long number, ReadOnlySpan<byte> data)
+    {
+        switch (kind)
+        {
+            // The acknowledgement can be for a frame of an earlier link.
+            case FrameKind.Received when _slots.CurrentCount < LargeFramesInFlight:
+                _slots.Release();
+                break;
+            case FrameKind.Closing:
+                OnPeerClosing();
+                break;
+            case FrameKind.ClosingSeen:
+                _closingSeen.TrySetResult();
+                break;
+            case FrameKind.Data when data.Length >= LargeFrameBytes:
+                Sender.Post(FrameKind.Received, 0, []);
+                Find(number)?.OnFrame(kind, data);
+                break;
+            default:
+                Find(number)?.OnFrame(kind, data);
+                break;
+        }
+    }
+
+    /// <summary>Aborts all streams, and accepts no further ones.</summary>
+    public void Break()
+    {
+        HopStream[] streams;
+        lock (_lock)
+        {
+            _isBroken = true;
+            streams = [.. _streams.Values];
+        }
+
+        Array.ForEach(streams, static stream => stream.Abort());
+        _closingSeen.TrySetResult();
+    }
+
+    private HopStream? Find(long number)
+    {
+        lock (_lock)
+        {
+            return _streams.GetValueOrDefault(number);
+        }
+    }
+
+    private void OnPeerClosing()
+    {
+        lock (_lock)
+        {
+            _isPeerClosing = true;
+            Sender.Post(FrameKind.ClosingSeen, 0, []);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+namespace NodeGroups.Routing;
+
+/// <summary>Decides how much data the other side may send on one stream (credit-based flow control), and reserves that
+/// memory. Thread-safe.</summary>
+internal sealed class ReceiveWindow : IDisposable
+{
+    /// <summary>The window that every stream has, which suits a hub connection.</summary>
+    public const int SmallestBytes = 4 * 1024;
+
+    /// <summary>The credit that a frame takes in addition to its data, so that tiny frames cannot take more memory than
+    /// the window.</summary>
+    public const int FrameCost = 64;
+
+    private const int BodyBytes = 64 * 1024;
+    private const int LargestBytes = 256 * 1024;
+    private const int GrowthFactor = 4;
+
+    private readonly Lock _lock = new();
+    private readonly StreamBudget _budget;
+    private readonly int _headBytes;
+    private int _size = SmallestBytes;
+    private int _consumed;
+    private bool _isDisposed;
+
+    private ReceiveWindow(StreamBudget budget, int headBytes) => (_budget, _headBytes) = (budget, headBytes);
+
+    /// <returns>The window of a new stream; null if the memory for streams is used up.</returns>
+    public static ReceiveWindow? TryCreate(StreamBudget budget, int headBytes) =>
+        budget.TryReserve(headBytes + SmallestBytes) ? new ReceiveWindow(budget, headBytes) : null;
+
+    /// <summary>Returns the first credit.</summary>
+    /// <param name="isForBody">Whether to make space for a usual body, so that it needs no further credit.</param>
+    public int Open(bool isForBody)
+    {
+        lock (_lock)
+        {
+            Grow(isForBody ? BodyBytes : SmallestBytes);
+            return _size;
+        }
+    }
+
+    /// <summary>Records that a data frame was read.</summary>
+    /// <returns>The credit to send; 0 for none.</returns>
+    public int OnConsumed(int frameBytes)
+    {
+        lock (_lock)
+        {
+            _consumed += frameBytes + FrameCost;
+            if (_isDisposed || _consumed < _size / 4)
+            {
+                return 0;
+            }
+
+            int before = _size;
+            if (_budget.IsScarce)
+            {
+                int returned = Math.Min(_consumed, _size - SmallestBytes);
+                _budget.Release(returned);
+                _size -= returned;
+            }
+            else if (frameBytes >= Math.Min(HopLink.LargeFrameBytes, _size / 2))
+            {
+                // Small frames bypass the link's queue for large ones, so their window has to stay small.
+                Grow(Math.Min(_size * GrowthFactor, LargestBytes));
+            }
+
+            int credit = _consumed + _size - before;
+            _consumed = 0;
+            return credit;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_lock)
+        {
+            _budget.Release(_isDisposed ? 0 : _headBytes + _size);
+            _isDisposed = true;
+        }
+    }
+
+    private void Grow(int size)
+    {
+        if (!_isDisposed && size > _size && _budget.TryBorrow(size - _size))
+        {
+            _size = size;
+        }
+    }
+}

@@ -1,0 +1,88 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.TestHost;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>What routing does not support fails the startup.</summary>
+internal sealed class RoutingStartupTests
+{
+    [TestCase("jobs/{id")]
+    [TestCase("jobs/id}")]
+    [TestCase("jobs/}id{")]
+    [TestCase("jobs/{}")]
+    [TestCase("jobs/{id:int}")]
+    [TestCase("jobs/{*id}")]
+    public async Task Malformed_key_should_be_refused(string key)
+    {
+        await using WebApplication web = CreateBuilder([]).Build();
+
+        Assert.That(() => web.MapGet("/jobs/{id}", static () => "").RouteToHolder(key), Throws.ArgumentException.With.Message.Contains(key));
+    }
+
+    [Test]
+    public Task Unknown_route_value_should_be_named() => AssertFailsAsync(
+        static web => web.MapGet("/jobs/{id}", static () => "").RouteToHolder("jobs/{job}"), "'{job}' in its key, but the route '/jobs/{id}'");
+
+    [Test]
+    public Task Hub_with_a_key_should_be_refused() => AssertFailsAsync(
+        static web => web.MapGroup("/rooms/{id}").RouteToHolder("rooms/{id}").MapHub<RoutedApp.NameHub>("/hub"), "it is a hub");
+
+    [Test]
+    public Task Grpc_method_should_be_refused() => AssertFailsAsync(
+        static web => web.MapPost("/shop.Orders/Get", static () => "")
+            .WithMetadata(new Grpc.AspNetCore.Server.GrpcMethodMetadata(typeof(object), CreateGrpcMethod())).RouteToHolder("orders"),
+        "gRPC needs trailers");
+
+    [Test]
+    public Task Hosting_out_of_process_in_IIS_should_be_refused() =>
+        AssertFailsAsync(static _ => { }, "InProcess", "--APPL_PATH=/", "--TOKEN=pairing", "--PORT=1");
+
+    [Test]
+    public async Task Routing_without_a_node_should_name_the_missing_line()
+    {
+        WebApplicationBuilder builder = CreateBuilder([]);
+        builder.Services.AddNodeGroupsRouting();
+        await using WebApplication web = builder.Build();
+
+        await Assert.ThatAsync(() => web.StartAsync(), Throws.InvalidOperationException.With.Message.Contains("AddNodeGroups("));
+    }
+
+    [Test]
+    public async Task Key_without_routing_should_name_the_missing_line()
+    {
+        await using WebApplication web = CreateBuilder([]).Build();
+        web.MapGet("/jobs/{id}", static () => "").RouteToHolder("jobs/{id}");
+
+        await Assert.ThatAsync(
+            async () =>
+            {
+                await web.StartAsync();
+                await web.GetTestClient().GetStringAsync("/jobs/1");
+            },
+            Throws.InvalidOperationException.With.Message.Contains("AddNodeGroupsRouting()"));
+    }
+
+    private static Grpc.Core.Method<string, string> CreateGrpcMethod() => new(
+        Grpc.Core.MethodType.Unary, "shop.Orders", "Get", Grpc.Core.Marshallers.StringMarshaller, Grpc.Core.Marshallers.StringMarshaller);
+
+    private static WebApplicationBuilder CreateBuilder(string[] args)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
+        builder.Logging.ClearProviders();
+        builder.WebHost.UseTestServer();
+        return builder;
+    }
+
+    private static async Task AssertFailsAsync(Action<WebApplication> map, string expected, params string[] args)
+    {
+        WebApplicationBuilder builder = CreateBuilder(args);
+        builder.Services.AddNodeGroups(static options => options.TransportFactory = new InMemoryNetwork());
+        RoutedApp.AddServices(builder.Services);
+        await using WebApplication web = builder.Build();
+        map(web);
+
+        await Assert.ThatAsync(() => web.StartAsync(), Throws.InvalidOperationException.With.Message.Contains(expected));
+    }
+}
