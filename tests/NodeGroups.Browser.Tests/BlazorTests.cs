@@ -1,5 +1,6 @@
 using BlazorApp;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
@@ -84,22 +85,47 @@ public sealed class BlazorTests : BrowserFixture
     }
 
     [Test]
-    [Category("ReleaseCheck")]
-    public async Task Nginx_of_the_manual_should_keep_a_circuit_on_its_instance()
+    public async Task Hub_should_work_behind_the_round_robin_nginx_of_the_manual(
+        [Values(HttpTransportType.WebSockets, HttpTransportType.ServerSentEvents, HttpTransportType.LongPolling)] HttpTransportType transport)
+    {
+        await using Nginx nginx = await StartNginxAsync();
+        for (int visitor = 0; visitor < 3; visitor++)
+        {
+            await using HubConnection hub = new HubConnectionBuilder().WithUrl(new Uri(nginx.Address, "news"), transport).Build();
+            await hub.StartAsync();
+            for (int call = 0; call < 3; call++)
+            {
+                Assert.That(await hub.InvokeAsync<string>(nameof(NewsHub.GetConnectionId)), Is.EqualTo(hub.ConnectionId));
+            }
+        }
+    }
+
+    [Test]
+    public async Task Circuit_should_keep_its_state_through_reconnects_behind_the_round_robin_nginx_of_the_manual()
+    {
+        await using Nginx nginx = await StartNginxAsync();
+        IPage page = await OpenAsync(nginx.Address, "/");
+
+        // A plain request shifts the proxy's turn, so that the negotiations reach both instances.
+        for (int clicks = 1; clicks <= 4; clicks++)
+        {
+            await ClickAsync(page, "Count");
+            await ExpectTextAsync(page, "#clicks", $"{clicks}");
+            await page.EvaluateAsync("fetch('/shift').then(() => cutAndReconnect())");
+        }
+
+        await ExpectTextAsync(page, "#clicks", "4");
+    }
+
+    private Task<Nginx> StartNginxAsync()
     {
         string configuration = Repository.Read("docs/web-farm.md").Split("```nginx")[1].Split("```")[0]
             .Replace("10.0.0.1:8080", new Uri(_first.Urls.First()).Authority, StringComparison.Ordinal)
             .Replace("10.0.0.2:8080", new Uri(_second.Urls.First()).Authority, StringComparison.Ordinal)
             .Replace("server 10.0.0.3:8080;", "", StringComparison.Ordinal);
         Assert.That(configuration, Does.Not.Contain(":8080"), "All traffic must stay on loopback.");
-        await using Nginx nginx = await Nginx.StartServerAsync(configuration);
-
-        for (int visitor = 0; visitor < 4; visitor++)
-        {
-            IPage page = await OpenAsync(nginx.Address, "/");
-            await ClickAsync(page, "Count");
-            await ExpectTextAsync(page, "#clicks", "1");
-        }
+        Assert.That(configuration, Does.Not.Contain("hash"));
+        return Nginx.StartServerAsync(configuration);
     }
 
     private static async Task<WebApplication> StartInstanceAsync(params string[] settings)

@@ -19,7 +19,7 @@ public static class BlazorInstance
         builder.Services.AddSingleton<IDataProtectionProvider>(s_keyRing);
         builder.Services.AddRazorComponents().AddInteractiveServerComponents();
         builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
-        builder.Services.AddSignalR().AddNodeGroups();
+        builder.Services.AddNodeGroupsRouting().AddSignalR().AddNodeGroups();
 
         WebApplication app = builder.Build();
         app.UseAntiforgery();

@@ -7,5 +7,7 @@ public sealed class NewsHub : Hub
 {
     public const string Readers = "readers";
 
+    public string GetConnectionId() => Context.ConnectionId;
+
     public Task Subscribe() => Groups.AddToGroupAsync(Context.ConnectionId, Readers);
 }
