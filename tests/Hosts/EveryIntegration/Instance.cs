@@ -37,7 +37,8 @@ internal static class Instance
         services.AddHybridCache().AddNodeGroups();
         services.AddFusionCache().WithNodeGroupsBackplane(static options => options.InvalidateOnSet = false);
         services.AddSignalR().AddJsonProtocol(static json => json.PayloadSerializerOptions.TypeInfoResolver = Json.Default).AddNodeGroups();
-        services.AddSingleton<Inbox>();
+        services.AddNodeGroupsRouting().AddSingleton<Inbox>();
+        services.AddNodeGroupsCronJob("tick", "* * * * * *", TimeZoneInfo.Utc, static (Inbox inbox, DateTimeOffset _, CancellationToken _) => inbox.AddAsync("tick"));
         services.AddNodeGroupsHandler(Greet, static (Inbox _, string name) => $"Hello {name}");
         services.AddNodeGroupsSubscriber(News, static (Inbox inbox, Rumor<string> news, CancellationToken _) => inbox.AddAsync(news.Value));
         addServices?.Invoke(services);
@@ -45,6 +46,8 @@ internal static class Instance
         WebApplication app = builder.Build();
         app.UseRateLimiter();
         app.MapGet("/once", static _ => Task.CompletedTask).RequireRateLimiting("once");
+        app.MapGet("/jobs/{id:int}", static http => http.Response.WriteAsync($"{http.RequestServices.GetRequiredService<INode>().Id}"))
+            .RouteToHolder("jobs/{id}");
         app.MapHub<NewsHub>("/news");
         app.MapHealthChecks("/health");
         app.MapNodeGroups("/cluster");

@@ -88,6 +88,13 @@ using HttpClient shop = Get<IHttpClientFactory>(second).CreateClient("shop");
 await ExpectLaterAsync("service discovery", async () => await shop.GetStringAsync(new Uri("http://shop/once"), limit.Token) == "");
 await ExpectLaterAsync("rate limit", async () => !(await client.GetAsync(new Uri("once", UriKind.Relative), limit.Token)).IsSuccessStatusCode);
 
+using (await Get<IHolders>(first).TryHoldAsync("jobs/7", limit.Token))
+{
+    await ExpectLaterAsync("routing", async () => await client.GetStringAsync(new Uri("jobs/007", UriKind.Relative), limit.Token) == $"{node.Id}");
+}
+
+await ExpectAsync("cron job", () => Get<Inbox>(first).Texts.Concat(Get<Inbox>(second).Texts).Contains("tick"));
+
 await Get<IFusionCache>(second).SetAsync("job", "old", token: limit.Token);
 await RunJobAsync("remove");
 await ExpectAsync("job with a cache", () => !Get<IFusionCache>(second).TryGet<string>("job").HasValue);
