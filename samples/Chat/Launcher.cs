@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Launching;
 
-/// <summary>Starts, kills and replaces three instances, as a platform does. The samples Gateway and WebFarm use it, too.</summary>
+/// <summary>Starts, kills and replaces three instances, as a platform does. The other web samples use it, too.</summary>
 /// <param name="settings">Further arguments for each instance.</param>
 internal sealed class Launcher(params string[] settings) : IAsyncDisposable
 {

@@ -30,7 +30,7 @@ public static class Shop
                 cookie.SlidingExpiration = false; // a renewal during the sign-out would store the ticket again
             });
 
-        services.AddSignalR().AddNodeGroups();
+        services.AddNodeGroupsRouting().AddSignalR().AddNodeGroups();
         services.AddHybridCache().AddNodeGroups();
         services.AddNodeGroupsOutputCache();
         services.AddScoped<NightlyReport>().AddNodeGroupsCronJob("nightly-report", "0 2 * * *", TimeZoneInfo.Utc,

@@ -7,10 +7,12 @@ namespace WebFarm;
 /// <summary>The shop's one page.</summary>
 internal static class ShopPage
 {
-    /// <summary>A minimal SignalR client. Without the negotiation, a WebSocket needs no sticky routing.</summary>
+    /// <summary>A minimal SignalR client. Its negotiation and its WebSocket can reach different instances.</summary>
     private const string Script = """
-        function listen() {
-          const socket = new WebSocket(location.origin.replace('http', 'ws') + '/news');
+        async function listen() {
+          const negotiation = await fetch('/news/negotiate?negotiateVersion=1', { method: 'POST' })
+            .then(response => response.json()).catch(() => ({}));
+          const socket = new WebSocket(`${location.origin.replace('http', 'ws')}/news?id=${negotiation.connectionToken}`);
           socket.onopen = () => socket.send('{"protocol":"json","version":1}\x1e');
           socket.onclose = () => setTimeout(listen, 1000);
           socket.onmessage = event => {
