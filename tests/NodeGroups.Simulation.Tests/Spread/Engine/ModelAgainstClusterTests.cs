@@ -108,14 +108,6 @@ public sealed class ModelAgainstClusterTests
             simulation.Run(TimeSpan.FromSeconds(81));
         }
 
-        // With its first rumor, the publisher asks each member whether it knows runs. Neither that request nor its
-        // answer is a digest.
-        for (int member = 1; member < nodes; member++)
-        {
-            digests[0]--;
-            digests[member]--;
-        }
-
         // Under most seeds, a few in 250 lack digests, and so run the quick rounds as well.
         Assert.That(digests, Is.All.InRange(11, 45));
         Assert.That(digests.Count(count => count > 20), Is.AtMost(digests.Count / 50));
