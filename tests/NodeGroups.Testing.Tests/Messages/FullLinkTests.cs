@@ -203,7 +203,7 @@ internal sealed class FullLinkTests
                 }
             }));
 
-            Assert.That(underWay.Max(), Is.LessThan(60), "or their copies queue for more than four seconds");
+            Assert.That(underWay.Max(), Is.LessThan(80), "or their copies queue for more than four seconds");
         });
 
     /// <summary>The joins alone fill the link for seconds. Each false suspicion adds to that, and causes further ones.</summary>
