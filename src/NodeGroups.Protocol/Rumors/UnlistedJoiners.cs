@@ -8,7 +8,7 @@ namespace NodeGroups.Gossip;
 /// this node sends its own rumors when the record arrives, and does not leave the group before that.</remarks>
 internal sealed class UnlistedJoiners(GroupScope group)
 {
-    /// <summary>Five times the longest batch. A node that has left the group again is never listed.</summary>
+    /// <summary>Five times the longest batch. The record may be lost.</summary>
     private static readonly TimeSpan s_longestWait = TimeSpan.FromSeconds(1);
 
     private List<Joiner>? _joiners;
@@ -23,10 +23,10 @@ internal sealed class UnlistedJoiners(GroupScope group)
 
         _joiners ??= [];
         _joiners.RemoveAll(joiner => joiner.Until <= now);
-        if (!_joiners.Exists(joiner => joiner.Id == from))
-        {
-            _joiners.Add(new Joiner(from, group.Store.Published, now + s_longestWait));
-        }
+        ulong published = _joiners.Where(joiner => joiner.Id == from).Select(static joiner => joiner.Published)
+            .FirstOrDefault(group.Store.Published);
+        _joiners.RemoveAll(joiner => joiner.Id == from);
+        _joiners.Add(new Joiner(from, published, now + s_longestWait));
     }
 
     /// <summary>Returns whether a node that is not in the view yet has missed rumors of this node.</summary>
