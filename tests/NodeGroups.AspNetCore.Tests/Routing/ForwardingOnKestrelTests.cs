@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using System.Net.WebSockets;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
@@ -52,6 +53,56 @@ internal sealed class ForwardingOnKestrelTests
 
         await Assert.ThatAsync(() => socket.ReceiveAsync(new byte[1], default), Throws.TypeOf<WebSocketException>());
         await Assert.ThatAsync(() => events.CopyToAsync(Stream.Null), Throws.InstanceOf<IOException>());
+    }
+
+    [Test]
+    public async Task Stopping_entry_should_cut_an_event_stream_that_has_sent_nothing_yet()
+    {
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using KestrelPair pair = await KestrelPair.StartAsync(
+            web => RoutedApp.Map(web).MapGet("/idle", (CancellationToken aborted) =>
+            {
+                started.SetResult();
+                return Task.Delay(Timeout.Infinite, aborted);
+            }),
+            static services => services.Configure<Microsoft.Extensions.Hosting.HostOptions>(
+                static host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan));
+        pair.Client.DefaultRequestHeaders.Add("Accept", "text/event-stream");
+        Task<HttpResponseMessage> events = pair.Client.GetAsync(KestrelPair.UrlOf(pair.Entry, "/jobs/1/idle"));
+        await started.Task;
+
+        await pair.Entry.StopAsync();
+
+        using HttpResponseMessage response = await events;
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.BadGateway));
+    }
+
+    [Test]
+    public async Task Request_that_the_application_aborts_should_log_no_warning()
+    {
+        await using KestrelPair pair = await KestrelPair.StartAsync(
+            static web => RoutedApp.Map(web).MapGet("/abort", static (HttpContext http) => http.Abort()));
+
+        using HttpResponseMessage response = await pair.Client.GetAsync(KestrelPair.UrlOf(pair.Entry, "/jobs/1/abort"));
+
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.BadGateway));
+        Assert.That(pair.Entry.Services.GetFakeLogCollector().GetSnapshot().Select(static entry => entry.Id.Id), Has.No.Member(1850));
+    }
+
+    [Test]
+    public async Task Answer_during_an_upload_should_keep_the_connection()
+    {
+        await using KestrelPair pair = await KestrelPair.StartAsync(static web => RoutedApp.Map(web).MapPost(
+            "/first", static async (Stream body) => await body.ReadAsync(new byte[1])));
+        using TcpClient client = new();
+        await client.ConnectAsync(IPAddress.Loopback, KestrelPair.UrlOf(pair.Entry, "/").Port);
+        using StreamReader answers = new(client.GetStream());
+
+        await client.GetStream().WriteAsync("POST /jobs/1/first HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\nx"u8.ToArray());
+        Assert.That(await answers.ReadLineAsync(), Is.EqualTo("HTTP/1.1 200 OK"));
+        await client.GetStream().WriteAsync("yGET /jobs/1/name HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"u8.ToArray());
+
+        Assert.That(await answers.ReadToEndAsync(), Does.Contain("holder"));
     }
 
     [Test]

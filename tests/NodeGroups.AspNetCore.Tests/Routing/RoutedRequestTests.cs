@@ -4,6 +4,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Connections;
+using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.SignalR.Client;
 using NodeGroups.Routing;
 using NodeGroups.Testing;
@@ -56,6 +57,7 @@ internal sealed class RoutedRequestTests
     [TestCase("/int/+7", "7")]
     [TestCase("/range/-07", "-7")]
     [TestCase("/typed/007", "7")]
+    [TestCase("/named/007", "7")]
     [TestCase("/text/007", "007")]
     [TestCase("/guid/{0F8FAD5B-D9CB-469F-A165-70867728950E}", "0f8fad5b-d9cb-469f-a165-70867728950e")]
     [TestCase("/outer/1/inner/2", "2")]
@@ -75,6 +77,7 @@ internal sealed class RoutedRequestTests
                 }
 
                 web.MapGroup("/typed").RouteToHolder("rooms/{id}").MapGet("/{id}", static (long id, INode node) => node.Name);
+                web.MapGet("/named/{id}", static ([FromRoute(Name = "id")] int room, INode node) => node.Name).RouteToHolder("rooms/{id}");
                 web.MapGroup("/outer/{a}").RouteToHolder("rooms/{a}")
                     .MapGet("/inner/{b}", static (INode node) => node.Name).RouteToHolder("rooms/{b}");
             }

@@ -20,6 +20,7 @@ internal sealed class Arrival
         request.Headers.CopyTo(Headers, 0);
         IHttpConnectionFeature? connection = http.Features.Get<IHttpConnectionFeature>();
         (RemoteAddress, RemotePort) = (connection?.RemoteIpAddress, connection?.RemotePort ?? 0);
+        ResponseBody = http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
         Tls = http.Features.Get<ITlsConnectionFeature>();
     }
 
@@ -36,6 +37,8 @@ internal sealed class Arrival
     public KeyValuePair<string, StringValues>[] Headers { get; }
 
     public Stream Body { get; }
+
+    public IHttpResponseBodyFeature ResponseBody { get; }
 
     public IPAddress? RemoteAddress { get; }
 

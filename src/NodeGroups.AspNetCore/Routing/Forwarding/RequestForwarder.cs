@@ -87,7 +87,7 @@ internal sealed class RequestForwarder(
             case FrameKind.Busy:
                 return FailAsFull(route);
             default:
-                diagnostics.OnEnded(http, outgoing.Holder, isComplete: false);
+                diagnostics.OnEnded(http, outgoing.Holder, isComplete: false, outgoing.IsAbortedByApplication);
                 route.FailureStatus = StatusCodes.Status502BadGateway;
                 return true;
         }

@@ -1,4 +1,6 @@
+using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace NodeGroups.Routing;
 
@@ -18,6 +20,9 @@ internal sealed class RequestRoute(Arrival? arrival)
     /// pages.</summary>
     public bool IsDecided { get; set; }
 
+    /// <summary>Gets or sets the request's key; null for a hub.</summary>
+    public string? Key { get; set; }
+
     /// <summary>Gets or sets whether this instance refuses a forwarded request.</summary>
     public bool IsRefused { get; set; }
 
@@ -26,6 +31,10 @@ internal sealed class RequestRoute(Arrival? arrival)
 
     /// <summary>Gets or sets the status with which this instance answers in place of the application.</summary>
     public int? FailureStatus { get; set; }
+
+    /// <summary>Returns whether a request has run already, and is now matched with an error page.</summary>
+    public static bool IsErrorPage(IFeatureCollection features) =>
+        features.Get<IExceptionHandlerFeature>() is not null || features.Get<IStatusCodeReExecuteFeature>() is not null;
 
     /// <summary>Keeps a key here until <see cref="ReleaseKey"/>.</summary>
     /// <remarks>A socket or an event stream whose key is lost would wait for commands that go elsewhere. So it is cut,

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 
 namespace NodeGroups.Routing;
@@ -7,21 +8,28 @@ namespace NodeGroups.Routing;
 internal static class Upload
 {
     /// <summary>Copies until the source or the stream ends. Never throws.</summary>
-    /// <param name="source">A request's body, or an upgraded connection.</param>
+    /// <param name="source">A buffered body, or an upgraded connection. It stays open.</param>
     /// <param name="hop">The request's stream.</param>
     /// <param name="length">The length that the client has announced; null for none.</param>
     public static async Task CopyAsync(Stream source, HopStream hop, long? length)
     {
+        // An empty read lets an idle connection wait without a buffer. A buffered body takes it for the end.
+        PipeReader reader = PipeReader.Create(source, new StreamPipeReaderOptions(
+            bufferSize: HopStream.FrameBytes, leaveOpen: true, useZeroByteReads: !source.CanSeek));
+        await CopyAsync(reader, hop, length).ConfigureAwait(false);
+        await reader.CompleteAsync().ConfigureAwait(false);
+    }
+
+    /// <inheritdoc cref="CopyAsync(Stream, HopStream, long?)"/>
+    public static async Task CopyAsync(PipeReader source, HopStream hop, long? length)
+    {
+        // After a read that a token has cancelled, Kestrel cannot drain the body, and resets the connection.
+        using CancellationTokenRegistration stop =
+            hop.Aborted.UnsafeRegister(static reader => ((PipeReader)reader!).CancelPendingRead(), source);
         try
         {
-            long copied = 0;
-            while (await CopyPartAsync(source, hop).ConfigureAwait(false) is > 0 and int count)
-            {
-                copied += count;
-            }
-
             // If middleware has taken some of the body, the holder must not mistake the rest for all of it.
-            if (length is not null && copied != length)
+            if (await CopyPartsAsync(source, hop).ConfigureAwait(false) != length && length is not null)
             {
                 hop.Abort();
             }
@@ -40,19 +48,25 @@ internal static class Upload
         }
     }
 
+    /// <returns>The number of bytes.</returns>
     /// <remarks><c>CopyToAsync</c> would send each of Kestrel's blocks of 4 KB alone.</remarks>
-    private static async ValueTask<int> CopyPartAsync(Stream source, HopStream hop)
+    private static async Task<long> CopyPartsAsync(PipeReader source, HopStream hop)
     {
-        // An empty read lets an idle connection wait without a buffer. A buffered body takes it for the end.
-        if (!source.CanSeek)
+        long copied = 0;
+        bool isLast = false;
+        while (!isLast)
         {
-            _ = await source.ReadAsync(Memory<byte>.Empty, hop.Aborted).ConfigureAwait(false);
+            ReadResult result = await source.ReadAsync().ConfigureAwait(false);
+            int count = (int)Math.Min(result.Buffer.Length, HopStream.FrameBytes);
+            isLast = result.IsCompleted && count == result.Buffer.Length;
+            byte[] buffer = ArrayPool<byte>.Shared.Rent(count);
+            result.Buffer.Slice(0, count).CopyTo(buffer);
+            source.AdvanceTo(result.Buffer.GetPosition(count));
+            await hop.WriteAsync(buffer.AsMemory(0, count), hop.Aborted).ConfigureAwait(false);
+            ArrayPool<byte>.Shared.Return(buffer);
+            copied += count;
         }
 
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(HopStream.FrameBytes);
-        int count = await source.ReadAsync(buffer.AsMemory(0, HopStream.FrameBytes), hop.Aborted).ConfigureAwait(false);
-        await hop.WriteAsync(buffer.AsMemory(0, count), hop.Aborted).ConfigureAwait(false);
-        ArrayPool<byte>.Shared.Return(buffer);
-        return count;
+        return copied;
     }
 }

@@ -93,8 +93,12 @@ internal sealed class KeyTemplate
     private static Type? FindParameterType(string name, EndpointBuilder endpoint)
     {
         Type? type = endpoint.Metadata.OfType<IParameterBindingMetadata>()
-            .FirstOrDefault(parameter => parameter.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
+            .FirstOrDefault(parameter => NameInRoute(parameter).Equals(name, StringComparison.OrdinalIgnoreCase))
             ?.ParameterInfo.ParameterType;
         return type is null ? null : Nullable.GetUnderlyingType(type) ?? type;
+
+        static string NameInRoute(IParameterBindingMetadata parameter) =>
+            parameter.ParameterInfo.GetCustomAttributes(inherit: true).OfType<IFromRouteMetadata>().FirstOrDefault()?.Name
+            ?? parameter.Name;
     }
 }

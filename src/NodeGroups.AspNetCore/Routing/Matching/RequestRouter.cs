@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing;
 
 namespace NodeGroups.Routing;
 
@@ -24,10 +23,8 @@ internal sealed class RequestRouter(
     private readonly HolderCache _cache = new();
 
     /// <returns>Whether the request runs here. If not, the route says what to do instead.</returns>
-    public ValueTask<bool> RouteAsync(HttpContext http, RequestRoute route, Endpoint endpoint, RouteValueDictionary? values) =>
-        endpoint.Metadata.GetMetadata<KeyTemplate>() is { } template
-            ? RouteByKeyAsync(http, route, KeyHash.Of(template.Format(values)))
-            : RouteHubAsync(http, route, endpoint);
+    public ValueTask<bool> RouteAsync(HttpContext http, RequestRoute route, Endpoint endpoint) =>
+        route.Key is { } key ? RouteByKeyAsync(http, route, KeyHash.Of(key)) : RouteHubAsync(http, route, endpoint);
 
     private static bool Refuse(RequestRoute route)
     {
@@ -125,7 +122,8 @@ internal sealed class RequestRouter(
 
         async ValueTask<bool> TryForwardAsync(NodeId holder)
         {
-            bool isHandled = await forwarder.TryForwardAsync(http, route, holder, isEndless: false).ConfigureAwait(false);
+            bool isEndless = HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.Accept == "text/event-stream";
+            bool isHandled = await forwarder.TryForwardAsync(http, route, holder, isEndless).ConfigureAwait(false);
             if (route.Outgoing is null)
             {
                 _cache.Remove(key);
