@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -10,6 +11,9 @@ namespace NodeGroups;
 /// each call or message. Also call <c>AddNodeGroups</c>, before or after these methods.</summary>
 public static class NodeGroupsHandlerExtensions
 {
+    /// <summary>An async lambda fits both kinds of task, and would be ambiguous if they had the same priority.</summary>
+    private const int AfterTask = -1;
+
     /// <summary>Adds a handler for a method, such as
     /// <c>(Prices prices, PriceQuery query, CancellationToken stop) => prices.GetAsync(query, stop)</c>.</summary>
     /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
@@ -112,6 +116,89 @@ public static class NodeGroupsHandlerExtensions
         ArgumentNullException.ThrowIfNull(handler);
         return Add(services, method, (TService service, TRequest request, CallContext call, CancellationToken stop) =>
             WithoutResultAsync(handler(service, request, call, stop)));
+    }
+
+    /// <summary>Adds a handler that returns a <see cref="ValueTask{TResult}"/>.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <typeparam name="TReply">The result's type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    [OverloadResolutionPriority(AfterTask)]
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, TReply> method,
+        Func<TService, TRequest, CancellationToken, ValueTask<TReply>> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext _, CancellationToken stop) =>
+            handler(service, request, stop));
+    }
+
+    /// <summary>Adds a handler that returns a <see cref="ValueTask{TResult}"/>, and also gets the context of the
+    /// call.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <typeparam name="TReply">The result's type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    [OverloadResolutionPriority(AfterTask)]
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest, TReply>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, TReply> method,
+        Func<TService, TRequest, CallContext, CancellationToken, ValueTask<TReply>> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, handler);
+    }
+
+    /// <summary>Adds a handler that returns a <see cref="ValueTask"/> without a result.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    [OverloadResolutionPriority(AfterTask)]
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, Nothing> method,
+        Func<TService, TRequest, CancellationToken, ValueTask> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext _, CancellationToken stop) =>
+            WithoutResultAsync(handler(service, request, stop).AsTask()));
+    }
+
+    /// <summary>Adds a handler that returns a <see cref="ValueTask"/> without a result, and also gets the context of
+    /// the call.</summary>
+    /// <typeparam name="TService">The service to resolve by dependency injection.</typeparam>
+    /// <typeparam name="TRequest">The argument's type.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="handler">The handler.</param>
+    /// <returns>The same service collection.</returns>
+    /// <exception cref="ArgumentException">The method's name is reserved (<c>nodegroups.</c>...).</exception>
+    [OverloadResolutionPriority(AfterTask)]
+    public static IServiceCollection AddNodeGroupsHandler<TService, TRequest>(
+        this IServiceCollection services,
+        RpcMethod<TRequest, Nothing> method,
+        Func<TService, TRequest, CallContext, CancellationToken, ValueTask> handler)
+        where TService : notnull
+    {
+        ArgumentNullException.ThrowIfNull(handler);
+        return Add(services, method, (TService service, TRequest request, CallContext call, CancellationToken stop) =>
+            WithoutResultAsync(handler(service, request, call, stop).AsTask()));
     }
 
     /// <summary>Adds a subscriber for a topic, such as
