@@ -16,7 +16,6 @@ namespace NodeGroups.Processes;
 internal sealed class HostConfig(byte[] text, string? folder, string source)
 {
     private const char ByteOrderMark = '\ufeff';
-    private const int ExcerptLength = 20;
 
     private static readonly JsonDocumentOptions s_json =
         new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
@@ -48,7 +47,7 @@ internal sealed class HostConfig(byte[] text, string? folder, string source)
         }
         catch (JsonException exception)
         {
-            throw Bad($"{source} is not valid JSON: {DescribeSyntax(json, exception)}");
+            throw Bad($"{source} is not valid JSON: {JsonSyntax.Describe(json, exception)}");
         }
         catch (InvalidOperationException)
         {
@@ -79,16 +78,6 @@ internal sealed class HostConfig(byte[] text, string? folder, string source)
         {
             throw Bad($"The file passed to --config cannot be read: {exception.Message}");
         }
-    }
-
-    private static string DescribeSyntax(string json, JsonException exception)
-    {
-        byte[] line = Encoding.UTF8.GetBytes(json.Split('\n').ElementAtOrDefault((int)exception.LineNumber!) ?? "");
-        int offset = (int)Math.Min(line.Length, exception.BytePositionInLine ?? 0);
-        string rest = PrintableText.From(Encoding.UTF8.GetString(line.AsSpan(offset)));
-        string near =
-            rest.Length == 0 ? "at the end of the line" : $"at '{rest[..Math.Min(rest.Length, ExcerptLength)]}'";
-        return $"line {exception.LineNumber + 1}, column {Encoding.UTF8.GetCharCount(line, 0, offset) + 1}, {near}.";
     }
 
     private static HostStartException Bad(string problem) => new(NodeExitCode.Usage, problem);
