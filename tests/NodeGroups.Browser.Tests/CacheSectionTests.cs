@@ -41,7 +41,9 @@ public sealed class CacheSectionTests : BrowserFixture
         string incomplete = survey.Replace("\"isCopyIncomplete\":false", "\"isCopyIncomplete\":true", StringComparison.Ordinal);
         IPage page = await OpenAsync(first);
 
-        await page.RouteAsync(static url => url.EndsWith("?cache", StringComparison.Ordinal), route => route.FulfillAsync(new() { Body = incomplete }));
+        await page.RouteAsync(
+            static url => url.EndsWith("?cache", StringComparison.Ordinal),
+            route => route.FulfillAsync(new() { Body = incomplete, ContentType = "application/json" }));
 
         await ExpectWarningAsync(page, "Both nodes are up, but a copy of the cache is incomplete");
         await Expect(page.Locator("#cache-problems li")).ToContainTextAsync(["first has an incomplete copy", "second has an incomplete copy"]);

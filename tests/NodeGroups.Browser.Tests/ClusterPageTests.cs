@@ -19,7 +19,7 @@ public sealed class ClusterPageTests : BrowserFixture
         IPage page = await OpenAsync(web);
         ILocator sentence = page.GetByRole(AriaRole.Heading, new() { Level = 1 });
         await Expect(sentence).ToHaveTextAsync("Both nodes are up");
-        await Expect(page.Locator("#source")).ToContainTextAsync("As web sees it");
+        await Expect(page.Locator("#source")).ToContainTextAsync("Reported by web");
 
         worker.Abort();
         await Expect(sentence).ToHaveTextAsync("1 of 2 nodes has failed");
@@ -33,6 +33,60 @@ public sealed class ClusterPageTests : BrowserFixture
         await Expect(sentence).ToContainTextAsync("No updates since");
         Assert.That(await page.TitleAsync(), Does.StartWith("No updates since"));
         Assert.That(await page.Locator("#icon").GetAttributeAsync("href"), Does.Not.Contain("%2312813f"));
+    }
+
+    [Test]
+    public async Task Open_row_of_a_node_that_does_not_answer_should_not_hold_up_the_news()
+    {
+        InMemoryNetwork network = new();
+        await using WebNode web = await WebNode.StartAsync(network, static application =>
+        {
+            application.Use(static (http, next) =>
+                http.Request.Path == "/cluster/member" ? Task.Delay(Timeout.Infinite, http.RequestAborted) : next(http));
+            application.MapNodeGroups();
+        });
+        Node worker = await StartWorkerAsync(network, web);
+        IPage page = await OpenAsync(web);
+        await page.GetByRole(AriaRole.Button, new() { Name = "web" }).ClickAsync();
+        await page.WaitForRequestAsync(static request => request.Url.Contains("/state?node="));
+
+        worker.Abort();
+
+        await Expect(page.GetByRole(AriaRole.Heading, new() { Level = 1 })).ToHaveTextAsync("1 of 2 nodes has failed");
+        await page.CloseAsync();
+    }
+
+    [TestCase(401, "status 401. Reload the page to sign in again.")]
+    [TestCase(302, "a redirect. Reload the page to sign in again.")]
+    [TestCase(502, "answered with status 502.")]
+    public async Task Refused_request_should_be_named_and_leave_the_last_state_readable(int status, string expected)
+    {
+        TaskCompletionSource expired = new();
+        await using WebNode web = await WebNode.StartAsync(new InMemoryNetwork(), application =>
+        {
+            application.Use((http, next) =>
+            {
+                if (!expired.Task.IsCompleted)
+                {
+                    return next(http);
+                }
+
+                (http.Response.StatusCode, http.Response.ContentType, http.Response.Headers.Location) = (status, "text/html", "/sign-in");
+                return http.Response.Body.WriteAsync("<html>proxy</html>"u8.ToArray()).AsTask();
+            });
+            application.MapNodeGroups();
+        });
+        IPage page = await OpenAsync(web, width: 390);
+        await Expect(page.Locator("#members tr")).ToHaveCountAsync(1);
+
+        expired.SetResult();
+
+        await Expect(page.Locator("#source")).ToContainTextAsync(expected);
+        await page.Locator("#send").ClickAsync();
+        await Expect(page.Locator("#outcome")).ToContainTextAsync(expected);
+        await Expect(page.Locator("body")).Not.ToContainTextAsync("<html>");
+        await Expect(page.GetByText("Outdated")).ToBeInViewportAsync();
+        await Expect(page.Locator("section:has(#nodes)")).ToHaveCSSAsync("opacity", "1");
     }
 
     [Test]
@@ -165,6 +219,8 @@ public sealed class ClusterPageTests : BrowserFixture
         Assert.That(await page.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.AtMost(400));
         await page.GetByRole(AriaRole.Searchbox).FillAsync("10.0.0.1:8400");
         await Expect(page.Locator("#members tr")).ToHaveCountAsync(1);
+        await page.GetByRole(AriaRole.Searchbox).FillAsync("nothing like this");
+        await Expect(page.GetByText("No node matches this filter.")).ToBeVisibleAsync();
     }
 
     [Test]
@@ -190,6 +246,7 @@ public sealed class ClusterPageTests : BrowserFixture
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator("#outcome")).ToContainTextAsync("The other node got it");
         await Expect(page.Locator("#spread circle.member")).ToHaveCountAsync(1);
+        await Expect(page.Locator("#send")).ToBeFocusedAsync();
         await Expect(member).ToHaveAttributeAsync("aria-expanded", "true");
     }
 
@@ -211,7 +268,7 @@ public sealed class ClusterPageTests : BrowserFixture
     {
         await using WebNode web = await StartFakeAsync(ReportingNode.Report(3, "node"));
         IPage page = await OpenAsync(web, width: 400);
-        await Expect(page.Locator("#source")).ToContainTextAsync("As node at 10.0.0.1:7400 sees it");
+        await Expect(page.Locator("#source")).ToContainTextAsync("Reported by node at 10.0.0.1:7400");
 
         Assert.That(
             await page.Locator("#members .place").AllTextContentsAsync(),
@@ -228,8 +285,8 @@ public sealed class ClusterPageTests : BrowserFixture
         await using RoundRobinProxy proxy = await RoundRobinProxy.StartAsync(first, second);
         IPage page = await OpenAsync(first, $"{proxy.Address}/ops/cluster/");
         ILocator source = page.Locator("#source");
-        await Expect(source).ToContainTextAsync("sees it");
-        string shown = (await source.TextContentAsync())!.Split(' ')[1];
+        await Expect(source).ToContainTextAsync("Reported by");
+        string shown = (await source.TextContentAsync())!.Split(' ', ',')[2];
         List<string> reporters = [];
         for (int answer = 0; answer < 3; answer++)
         {
