@@ -44,8 +44,10 @@ public sealed class ChatTests : BrowserFixture
         await sample.RestartAsync(1);
         await ClickAsync(bob, "web-1");
         await ExpectOnlineAsync([ada, bob], "Ada on web-3", "Bob on web-1");
+        await bob.GetByLabel("Message").FillAsync("Typed before the change.");
         await bob.GetByLabel("Your name").FillAsync("<img src=y>");
-        await bob.GetByLabel("Your name").BlurAsync();
+        await ClickAsync(bob, "Send");
+        await Expect(ada.Locator("article").Last).ToHaveTextAsync("<img src=y> on web-1Typed before the change.");
         await ExpectOnlineAsync([ada, bob], "<img src=y> on web-1", "Ada on web-3");
         await SayAsync(bob, Markup, ada);
         Assert.That(await ada.Locator("img").CountAsync(), Is.Zero);

@@ -7,10 +7,14 @@ const query = new URLSearchParams(location.search);
 let room = "general";
 let wanted = query.get("instance"); // the instance to try first
 let current = null;                 // the connection and its instance
+let connected = Promise.withResolvers(); // completes with the current or next connection
 let instances = [];
 
 $("name").value = query.get("name") ?? pick(["Ada", "Alan", "Barbara", "Edsger", "Grace", "Leslie", "Radia", "Tony"]);
-$("name").onchange = () => current?.connection.stop();
+$("name").onchange = () => {
+  current?.connection.stop();
+  setCurrent(null);
+};
 
 for (const button of $("rooms").children) {
   button.onclick = async () => {
@@ -28,9 +32,10 @@ $("say").onsubmit = async event => {
   const text = $("text").value;
   $("text").value = "";
   try {
-    await current.connection.invoke("Say", text);
+    // After a change of the name, the page is connecting again.
+    await (await connected.promise).invoke("Say", text);
   } catch (error) {
-    $("text").value ||= text;
+    $("text").value = `${$("text").value} ${text}`.trim();
     showError(error);
   }
 };
@@ -91,10 +96,17 @@ async function loadInstances() {
 }
 
 function setCurrent(value) {
+  if (current) {
+    connected = Promise.withResolvers();
+  }
+
   current = value;
+  if (current) {
+    connected.resolve(current.connection);
+  }
+
   $("status").textContent = current ? `Connected to ${current.instance.name}` : "Connecting…";
   $("status").classList.toggle("connected", current !== null);
-  $("send").disabled = !current;
   showInstances();
   if (!current) {
     showOnline([]);
@@ -140,12 +152,15 @@ function showError(error) {
 }
 
 function append(line) {
+  const isAtEnd = $("lines").scrollHeight - $("lines").scrollTop - $("lines").clientHeight < 40;
   $("lines").append(line);
   if ($("lines").childElementCount > 500) {
     $("lines").firstChild.remove();
   }
 
-  line.scrollIntoView();
+  if (isAtEnd) {
+    line.scrollIntoView();
+  }
 }
 
 // Strings become text nodes, so what users write is never read as markup.
