@@ -45,7 +45,7 @@ packages  start        the methods that a web application compiles until it list
 packages  image        a copy of samples/Deployment as its README says, its Dockerfile without Docker, and the nginx of the manual
 packages  manifests    the files of that sample for Compose, systemd, nginx and Kubernetes, with the validators of their vendors
 packages  site         the manual and the API as a site
-packages  tutorial     the tutorial, and the examples of deployment, as typed
+packages  tutorial     the tutorial, and the examples of deployment, as typed, and the tutorial pasted into zsh
 packages  powershell   the tutorial in PowerShell
 packages  unchanged    the application of the tutorial in tests, under Aspire, and in a build that writes OpenAPI
 packages  aspire       the Aspire sample, and the traces in its dashboard
@@ -435,6 +435,8 @@ check_tutorial() {
   for page in getting-started deployment; do
     follow_page "$page" "$page"
   done
+  install_programs zsh
+  follow_page getting-started zsh "TUTORIAL_ZSH=$(command -v zsh)"
 }
 
 check_powershell() {

@@ -3,6 +3,7 @@
 # Usage: eng/check-tutorial.sh PAGE FOLDER
 # PAGE is a path from the repository's root, such as docs/deployment.md. FOLDER is empty. NuGet must find the packages.
 # With TUTORIAL_POWERSHELL set to the path of pwsh, the commands run in that shell.
+# With TUTORIAL_ZSH set to the path of zsh, they are pasted at its interactive prompt, as on macOS.
 #
 # The comment above a block of the page says what the block is:
 #   none, above bash or sh      commands for the reader's terminal; all must succeed
@@ -92,8 +93,25 @@ await_line() {
   fi
 }
 
+# paste_into_zsh TEXT: an interactive zsh has no comments, and rejects a pattern without a match. The folder and the
+# environment last, as in one terminal. An open quote swallows the last line, so that no folder is written.
+paste_into_zsh() {
+  local variable
+  rm -f "$terminals/folder"
+  printf '%s\n' 'setopt err_exit no_prompt_sp no_prompt_cr' "{ $1" "} </dev/null" \
+    "env -0 >'$terminals/environment'; pwd >'$terminals/folder'" | PS1='' PS2='' "$TUTORIAL_ZSH" -f -i -s
+  cd "$(cat "$terminals/folder")"
+  while IFS= read -r -d '' variable; do
+    [[ $variable =~ ^(_|SHLVL|PS[12]|PWD|OLDPWD)= ]] || export "${variable?}"
+  done <"$terminals/environment"
+}
+
 # type_commands TEXT: runs them as in the reader's terminal, where "cd" lasts.
 type_commands() {
+  if [ -n "${TUTORIAL_ZSH-}" ]; then
+    paste_into_zsh "$1"
+    return
+  fi
   if [ -z "${TUTORIAL_POWERSHELL-}" ]; then
     eval "$1"
     return

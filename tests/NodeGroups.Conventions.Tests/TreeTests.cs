@@ -106,6 +106,22 @@ public sealed class TreeTests
         Assert.That(silent, Is.Empty, "A comment at the top of Program.cs says what a sample shows, else a README.md.");
     }
 
+    /// <summary>At its prompt, zsh passes a comment to the command as arguments.</summary>
+    [Test]
+    public void Shell_blocks_should_have_no_comments()
+    {
+        IEnumerable<string> commented =
+            from path in Documents
+            from block in Repository.Read(path).Split("```").Where(static (_, index) => int.IsOddInteger(index))
+            let lines = block.Split('\n')
+            where lines[0] is "bash" or "sh" or "shell"
+            from line in lines
+            where line.StartsWith('#') || line.Contains(" #", StringComparison.Ordinal)
+            select $"{path}: {line}";
+
+        Assert.That(commented, Is.Empty, "Move each comment into the text.");
+    }
+
     [Test]
     public void Documents_should_link_to_files_and_headings_that_exist()
     {
