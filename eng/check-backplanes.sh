@@ -20,6 +20,7 @@ using ZiggyCreatures.Caching.Fusion;
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 $(grep -v '^using' <<<"$lines")
+builder.Services.AddScoped<Reports>();
 
 await using WebApplication app = builder.Build();
 app.MapHub<ChatHub>("/chat");
@@ -31,6 +32,16 @@ await app.StopAsync();
 return online.IsComplete ? 0 : 1;
 
 sealed class ChatHub : Hub;
+
+sealed class OutboxSender : BackgroundService
+{
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.CompletedTask;
+}
+
+sealed class Reports
+{
+    public Task WriteAsync(DateTimeOffset due, CancellationToken stop) => Task.CompletedTask;
+}
 END
 dotnet build -warnaserror -o out
 dotnet "out/${PWD##*/}.dll" --urls http://127.0.0.1:0
