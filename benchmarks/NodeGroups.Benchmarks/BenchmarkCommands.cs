@@ -9,6 +9,7 @@ using NodeGroups.Benchmarks.FanOut;
 using NodeGroups.Benchmarks.Growth;
 using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
+using NodeGroups.Benchmarks.Routing;
 using NodeGroups.Benchmarks.Sessions;
 using NodeGroups.Benchmarks.Values;
 
@@ -37,6 +38,8 @@ internal static class BenchmarkCommands
         SessionServer.Create(),
         LimitsCommand.Create(),
         LimitServer.Create(),
+        RoutingCommand.Create(),
+        RoutingServer.Create(),
         EvictionCommand.Create(),
         PeerCommand.Create(),
         SizesCommand.Create(),

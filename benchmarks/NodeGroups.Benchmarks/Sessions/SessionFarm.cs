@@ -26,8 +26,9 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
 
     public double ProcessorSeconds => _processes.Average(static one => one.Process.TotalProcessorTime.TotalSeconds);
 
+    /// <param name="variables">Environment variables that are set for this server alone.</param>
     /// <returns>The seconds until the server listens.</returns>
-    public async Task<double> AddAsync()
+    public async Task<double> AddAsync(params string[] variables)
     {
         ProcessStartInfo start = Program is null ? SelfStart.Create(command) : new ProcessStartInfo("dotnet", [Program, command]);
         start.WorkingDirectory = _folder.FullName;
@@ -35,6 +36,7 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
         start.Environment[SessionServer.CertificateVariable] = RedisCertificateFile;
         start.Environment["NODEGROUPS_KEY"] = _key;
         start.Environment["NodeGroups__SeedsFolder"] = _folder.FullName;
+        Array.ForEach(variables, variable => start.Environment[variable] = "1");
 
         // The servers share their key ring there.
         start.Environment["LOCALAPPDATA"] = _folder.FullName;
