@@ -22,8 +22,19 @@ internal static class Proxy
                 return;
             }
 
-            await forwarder.SendAsync(http, urls[Interlocked.Increment(ref turn) % urls.Length], client);
+            await forwarder.SendAsync(http, urls[Interlocked.Increment(ref turn) % urls.Length], client, ForwarderRequestConfig.Empty, new KeepHost());
         });
         await launcher.RunAsync(proxy);
+    }
+
+    /// <summary>Keeps the browser's Host header, so that an instance's redirects lead to the proxy.</summary>
+    private sealed class KeepHost : HttpTransformer
+    {
+        public override async ValueTask TransformRequestAsync(
+            HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix, CancellationToken cancellationToken)
+        {
+            await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
+            proxyRequest.Headers.Host = httpContext.Request.Host.Value;
+        }
     }
 }

@@ -50,6 +50,10 @@ public static class Shop
             scope.ServiceProvider.GetRequiredService<ShopContext>().Database.EnsureCreated();
         }
 
+        // The sign-in form of a second window has the token of an anonymous visitor, which is no longer valid.
+        shop.Use((http, next) => http.Request.Path == "/sign-in" && http.User.Identity?.IsAuthenticated == true
+            ? Results.Redirect("/").ExecuteAsync(http)
+            : next(http));
         shop.UseSession().UseAntiforgery().UseOutputCache();
         shop.MapHub<OrderHub>("/news");
         ShopEndpoints.Map(shop);

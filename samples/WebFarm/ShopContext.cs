@@ -13,7 +13,7 @@ public sealed class ShopContext(DbContextOptions<ShopContext> options) : DbConte
     public DbSet<Report> Reports => Set<Report>();
 }
 
-public sealed record Order(int Id, DateOnly Day, string Customer, string Basket, string Address);
+public sealed record Order(Guid Id, DateOnly Day, string Customer, string Basket, string Address);
 
 [PrimaryKey(nameof(Day))]
 public sealed record Report(DateOnly Day, int Orders);

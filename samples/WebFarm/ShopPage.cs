@@ -25,23 +25,25 @@ internal static class ShopPage
         listen();
         """;
 
-    public static IResult Render(HttpContext http, string basket, int orders, bool hasFreeShipping)
+    public static IResult Render(HttpContext http, string? basket, string? confirmation, int orders, bool hasFreeShipping)
     {
         INode node = http.RequestServices.GetRequiredService<INode>();
         AntiforgeryTokenSet tokens = http.RequestServices.GetRequiredService<IAntiforgery>().GetAndStoreTokens(http);
         string forms = http.User.Identity?.Name is { } name
             ? $"""
-                <p>Signed in as {HtmlEncode(name)}. Basket: {HtmlEncode(basket)}</p>
+                <p>Signed in as {HtmlEncode(name)}. Basket: {HtmlEncode(basket ?? "empty")}</p>
                 {Form("/basket", "Item", "Add")}
-                {Form("/order", "Address", "Order")}
+                {(basket is null ? $"<p>{HtmlEncode(confirmation)}</p>" : Form("/order", "Address", "Order"))}
                 """
             : Form("/sign-in", "Name", "Sign in");
         return Results.Content(
             $"""
             <!doctype html>
             <html lang="en">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta name="color-scheme" content="light dark">
             <title>Shop</title>
-            <body style="font: 1.1rem system-ui; max-width: 36rem; margin: 3rem auto">
+            <body style="font: 1.1rem system-ui; max-width: 36rem; margin: 3rem auto; padding: 0 1rem">
             <h1>Shop</h1>
             {forms}
             <p>Orders so far: {orders}. {(hasFreeShipping ? "Shipping is free." : "")}</p>
@@ -54,7 +56,7 @@ internal static class ShopPage
         string Form(string action, string field, string button) => $"""
             <form method="post" action="{action}">
               <input type="hidden" name="{tokens.FormFieldName}" value="{tokens.RequestToken}">
-              <p><label>{field} <input name="{field}" required></label> <button>{button}</button></p>
+              <p><label>{field} <input name="{field}" required pattern=".*\S.*"></label> <button>{button}</button></p>
             </form>
             """;
     }

@@ -54,6 +54,8 @@ public sealed class WebFarmTests : BrowserFixture
     private async Task<IPage> FillBasketAsync(Uri site)
     {
         IPage page = await OpenAsync(site, "/");
+        IPage otherWindow = await page.RunAndWaitForPopupAsync(() => page.EvaluateAsync("void window.open('/')"));
+        await SendAsync(otherWindow, "Name", "Ada", "Signed in as Ada.");
         await SendAsync(page, "Name", "Ada", "Signed in as Ada.");
         await SendAsync(page, "Item", "tea", "Basket: tea");
         await SendAsync(page, "Item", "<b>milk", "Basket: tea, <b>milk");
@@ -69,7 +71,7 @@ public sealed class WebFarmTests : BrowserFixture
         await ada.GetByLabel("Address").PressAsync("Enter");
 
         await Expect(news).ToHaveTextAsync("Ada has ordered tea, <b>milk.");
-        await Expect(ada.GetByLabel("Address")).ToBeEmptyAsync();
-        await Expect(ada.Locator("body")).ToContainTextAsync("Signed in as Ada. Basket: tea, <b>milk");
+        await Expect(ada.Locator("body")).ToContainTextAsync("You have ordered tea, <b>milk.");
+        await Expect(ada.Locator("body")).ToContainTextAsync("Signed in as Ada. Basket: empty");
     }
 }

@@ -35,10 +35,22 @@ internal sealed class ShopTests
             bob.On<string>("Ordered", text => news = text);
             await bob.StartAsync();
 
-            Assert.That(await ada.SubmitAsync("/order", "address", "Main Street 1"), Does.Contain("Signed in as Ada. Basket: tea, milk"));
+            Assert.That(await ada.SubmitAsync("/order", "address", "Main Street 1"), Does.Contain("You have ordered tea, milk."));
             await cluster.UntilAsync(() => news == "Ada has ordered tea, milk.");
             await bob.DisposeAsync();
         });
+
+    [Test]
+    public Task Repeated_order_should_be_stored_once_and_empty_the_basket() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        using SqliteConnection database = await StartShopsAsync(cluster);
+        VirtualBrowser ada = await FillBasketAsync(cluster);
+
+        string[] pages = await Task.WhenAll(ada.SubmitAsync("/order", "address", "A"), ada.SubmitAsync("/order", "address", "A"));
+
+        Assert.That(pages, Is.All.Contains("You have ordered tea, milk."));
+        Assert.That(await ada.SubmitAsync("/order", "address", "A"), Does.Contain("Basket: empty").And.Contain("Orders so far: 1."));
+    });
 
     [Test]
     public Task Caches_and_flag_should_change_on_all_instances_and_an_idle_basket_should_expire() =>
@@ -61,8 +73,9 @@ internal sealed class ShopTests
 
             Assert.That(await OpenEverywhereAsync("/orders"), Is.All.EqualTo("2"));
             Assert.That(await OpenEverywhereAsync("/"), Is.All.Contains("Orders so far: 2. Shipping is free."));
+            Assert.That(await ada.SubmitAsync("/basket", "item", "jam"), Does.Contain("Basket: jam"));
             await cluster.DelayAsync(TimeSpan.FromMinutes(23));
-            Assert.That(await ada.OpenAsync("/"), Does.Contain("Signed in as Ada. Basket: </p>"));
+            Assert.That(await ada.OpenAsync("/"), Does.Contain("Signed in as Ada. Basket: empty"));
 
             Task<string[]> OpenEverywhereAsync(string path)
             {
