@@ -4,7 +4,7 @@ namespace NodeGroups.Runtime;
 /// to do.</summary>
 internal static class FrameDropReasons
 {
-    /// <summary>There was no connection to the peer.</summary>
+    /// <summary>There was no connection to the peer. Probes and attempts to join do not count.</summary>
     /// <remarks>This is normal after a member has failed. Otherwise, see log events 1403 and 1404. Log event 1404 has
     /// the level <c>Information</c> or <c>Debug</c>.</remarks>
     public const string Unreachable = "unreachable";
