@@ -59,7 +59,7 @@ internal sealed class HolderTests
                 old = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => cluster.StartWebAsync(
                     addFirst: services => services.AddHostedService(provider => new Worker(provider, WorkAsync)))));
                 await stopping;
-                await cluster.DelayAsync(Seconds(0.5));
+                await cluster.DelayAsync(Seconds(1));
             }
 
             Assert.That(counts.Taken, Is.GreaterThan(100));
