@@ -180,7 +180,9 @@ internal sealed class BlockingHandlerTests
     [Test]
     public async Task Handler_that_blocks_many_threads_should_be_named()
     {
-        int count = ThreadPool.ThreadCount + 20;
+        // An earlier test may have raised the minimum, below which the pool adds threads without starving.
+        ThreadPool.GetMinThreads(out int minimum, out _);
+        int count = Math.Max(minimum, ThreadPool.ThreadCount) + 20;
         TaskCompletionSource named = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using FakeLoggers loggers = new(line =>
         {
