@@ -19,7 +19,18 @@ internal sealed class IncomingCalls(NodeId caller, int remembered)
     /// <summary>The latest deadline of its calls. Until then, a request may be repeated.</summary>
     public MonotonicTime LastDeadline { get; set; }
 
+    /// <summary>The headers of the caller's next request. Calls keep their order, so one slot is enough.</summary>
+    public CallHeaders? Announced { get; set; }
+
     public int RunningCount => _running.Count;
+
+    /// <summary>Returns a request with the headers that were announced for it, if any, and empties the slot.</summary>
+    public CallRequest AttachHeaders(CallRequest request)
+    {
+        CallHeaders? announced = Announced;
+        Announced = null;
+        return announced?.CallId == request.CallId ? request with { Headers = announced.Headers } : request;
+    }
 
     /// <summary>Records a call number.</summary>
     /// <returns>Whether it is new; null if it is too old to decide.</returns>

@@ -5,8 +5,9 @@ namespace NodeGroups.Protocol;
 /// <param name="Group">The group.</param>
 /// <param name="Origin">The node that published the rumors.</param>
 /// <param name="Sequence">The sequence number of the first rumor.</param>
-/// <param name="TraceParent">The publication's trace context, in the W3C format.</param>
-internal sealed record RumorTrace(GroupName Group, NodeId Origin, ulong Sequence, string TraceParent) : GossipEnvelope(Group)
+/// <param name="Trace">The publication's trace.</param>
+internal sealed record RumorTrace(GroupName Group, NodeId Origin, ulong Sequence, PublishedTrace Trace)
+    : GossipEnvelope(Group)
 {
     /// <summary>
     /// Gets the number of consecutive rumors with this context.
@@ -14,4 +15,9 @@ internal sealed record RumorTrace(GroupName Group, NodeId Origin, ulong Sequence
     public int Count { get; init; } = 1;
 
     public ulong Last => Sequence + (ulong)Count - 1;
+
+    /// <summary>Returns the message that must follow this one, or null. A node of 0.1.2848 skips a trace that has
+    /// headers, so it needs a copy without them.</summary>
+    public RumorTrace? WithoutHeaders() =>
+        Trace.Headers is null ? null : this with { Trace = new PublishedTrace(Trace.Parent) };
 }

@@ -14,7 +14,8 @@ internal sealed class AnnouncedTraces(RumorStore store)
 
     public void Add(RumorTrace trace)
     {
-        if (!store.IsMissing(trace.Origin, trace.Last))
+        bool isCopy = _traces is [.., var latest] && latest.WithoutHeaders() == trace;
+        if (isCopy || !store.IsMissing(trace.Origin, trace.Last))
         {
             return;
         }
@@ -33,15 +34,15 @@ internal sealed class AnnouncedTraces(RumorStore store)
     /// <param name="count">Their number. It is reduced to the leading rumors that share one trace, or have
     /// none.</param>
     /// <returns>The trace context; null for none.</returns>
-    public string? Take(NodeId origin, ulong first, ref int count)
+    public PublishedTrace? Take(NodeId origin, ulong first, ref int count)
     {
-        string? found = null;
+        PublishedTrace? found = null;
         for (int i = _traces.Count - 1; i >= 0; i--)
         {
             RumorTrace trace = _traces[i];
             if (trace.Origin == origin && trace.Sequence <= first && first <= trace.Last)
             {
-                found = trace.TraceParent;
+                found = trace.Trace;
                 count = Math.Min(count, (int)(trace.Last - first) + 1);
             }
             else if (trace.Origin == origin && trace.Sequence > first && trace.Sequence - first < (ulong)count)

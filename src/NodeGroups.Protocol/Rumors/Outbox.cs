@@ -18,7 +18,7 @@ internal sealed class Outbox(int limit, IEffects effects)
 
     /// <summary>The first rumor of the series that was copied last.</summary>
     private RumorMessage? _first;
-    private string? _trace;
+    private PublishedTrace? _trace;
 
     /// <summary>The rumors that were copied last.</summary>
     private (OriginLog? Origin, ulong Sequence, int Count) _latest;
@@ -147,7 +147,12 @@ internal sealed class Outbox(int limit, IEffects effects)
 
         if (entry is { Trace: { } trace, Message: RumorMessage first })
         {
-            Send(entry, new RumorTrace(first.Group, first.Origin, entry.Sequence, trace) { Count = entry.Count });
+            RumorTrace message = new(first.Group, first.Origin, entry.Sequence, trace) { Count = entry.Count };
+            Send(entry, message);
+            if (message.WithoutHeaders() is { } copy)
+            {
+                Send(entry, copy);
+            }
         }
     }
 
@@ -192,7 +197,7 @@ internal sealed class Outbox(int limit, IEffects effects)
         if (!Continues(rumors.Run, rumors.Sequence))
         {
             _first = rumors.CreateOutgoing(group, payload: default);
-            _trace = rumors.Run.TraceParent;
+            _trace = rumors.Run.Trace;
         }
 
         rumors.CopyTo(_bytes.AsSpan(_end));
@@ -207,7 +212,7 @@ internal sealed class Outbox(int limit, IEffects effects)
     private bool Continues(StoredRun run, ulong sequence) =>
         run.Origin == _latest.Origin && sequence == _latest.Sequence + (ulong)_latest.Count
         && run.Hops + 1 == _first!.Hops && run.Route == _first.Route && run.Kind == _first.Kind
-        && run.Topic == _first.Topic && run.TraceParent == _trace;
+        && run.Topic == _first.Topic && run.Trace == _trace;
 
     private GossipEnvelope ToMessage(in Entry entry)
     {
@@ -229,7 +234,7 @@ internal sealed class Outbox(int limit, IEffects effects)
         /// <summary>The members, if the entry goes to all of them except this node.</summary>
         public GossipMembers? All;
         public GossipEnvelope Message;
-        public string? Trace;
+        public PublishedTrace? Trace;
         public List<RumorAge>? Ages;
         public ulong Sequence;
         public int Count;

@@ -19,12 +19,12 @@ internal readonly record struct CallKey(UInt128 Receiver, ulong CallId, bool IsR
     public static CallKey? Of(ReadOnlySpan<byte> frame, out bool withdraws)
     {
         withdraws = false;
-        if (frame.Length <= FrameHeader.Size
-            || FrameTags.Of(frame) is not ((MessageTag.CallRequest or MessageTag.CallReply or MessageTag.CallCancel) and var tag))
+        if (frame.Length <= FrameHeader.Size || !FrameTags.IsOfCall(FrameTags.Of(frame)))
         {
             return null;
         }
 
+        MessageTag tag = FrameTags.Of(frame);
         ReadOnlySpan<byte> body = frame[FrameHeader.Size..];
         ulong callId = 0;
         for (int i = 0; i < Math.Min(body.Length, WireLimits.VarintBytes); i++)

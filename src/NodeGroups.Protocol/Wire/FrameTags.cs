@@ -12,6 +12,10 @@ internal static class FrameTags
     /// Returns whether a frame may overtake queued gossip. Calls and acknowledgements may, because they need to stay in
     /// order only among themselves. Other gossip refers to the rumors before it, or measures their queue.
     /// </summary>
-    public static bool MayPassGossip(ReadOnlySpan<byte> frame) => frame.Length > FrameHeader.Size
-        && Of(frame) is MessageTag.CallRequest or MessageTag.CallReply or MessageTag.CallCancel or MessageTag.Receipt;
+    public static bool MayPassGossip(ReadOnlySpan<byte> frame) =>
+        frame.Length > FrameHeader.Size && (IsOfCall(Of(frame)) || Of(frame) == MessageTag.Receipt);
+
+    /// <summary>Returns whether a message belongs to a call, so that its body starts with the call's number.</summary>
+    public static bool IsOfCall(MessageTag tag) =>
+        tag is MessageTag.CallRequest or MessageTag.CallReply or MessageTag.CallCancel or MessageTag.CallHeaders;
 }

@@ -6,7 +6,7 @@ internal static class MessageReader
     /// <summary>Returns whether this build knows a message number.</summary>
     public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.JoinQueued)
         or (>= MessageTag.Rumor and <= MessageTag.RumorRun)
-        or (>= MessageTag.GossipChunk and <= MessageTag.RunTrace);
+        or (>= MessageTag.GossipChunk and <= MessageTag.CallHeaders);
 
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
     public static bool IsMembership(MessageTag tag) => tag <= MessageTag.JoinQueued;
@@ -26,9 +26,9 @@ internal static class MessageReader
         MessageTag.Floors => ReadWatermarks(ref reader),
         MessageTag.GossipPull => ReadPull(ref reader),
         MessageTag.GossipAges => ReadAges(ref reader),
-        MessageTag.RumorTrace => ReadTrace(ref reader),
-        MessageTag.RunTrace => ReadTrace(ref reader) is { Sequence: <= long.MaxValue } trace
-            && reader.TryReadVarint(ProtocolLimits.RumorsPerRun, out ulong count) && count > 1 ? trace with { Count = (int)count } : null,
+        MessageTag.RumorTrace or MessageTag.RunTrace or MessageTag.RunHeaders =>
+            TraceFormat.ReadRumorTrace(ref reader, tag),
+        MessageTag.CallHeaders => TraceFormat.ReadCallHeaders(ref reader),
         MessageTag.GossipChunk or MessageTag.GossipChunkPull or MessageTag.GossipChunkDigest =>
             ChunkMessageFormat.Read(ref reader, tag),
         MessageTag.RumorRun or MessageTag.ReceiptRequest or MessageTag.Receipt =>
@@ -96,14 +96,6 @@ internal static class MessageReader
 
     private static bool TryReadSequence(ref WireReader reader, out ulong sequence) =>
         reader.TryReadVarint(out sequence);
-
-    private static RumorTrace? ReadTrace(ref WireReader reader) =>
-        reader.TryReadName(optional: false, out GroupName group)
-        && reader.TryReadNode(out NodeId origin)
-        && reader.TryReadVarint(out ulong sequence) && sequence > 0
-        && reader.TryReadText(WireLimits.TraceParentBytes, out string trace) && WireLimits.IsTraceParent(trace)
-            ? new RumorTrace(group, origin, sequence, trace)
-            : null;
 
     private static GossipAges? ReadAges(ref WireReader reader) =>
         reader.TryReadName(optional: false, out GroupName group)

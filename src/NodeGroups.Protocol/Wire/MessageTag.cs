@@ -32,4 +32,6 @@ internal enum MessageTag : byte
     CallReply = 33,
     CallCancel = 34,
     RunTrace = 35,
+    RunHeaders = 36,
+    CallHeaders = 37,
 }

@@ -50,6 +50,9 @@ internal static class WireLimits
     public static bool IsTraceParent(ReadOnlySpan<char> text) =>
         text.Length <= TraceParentBytes && !text.ContainsAnyExceptInRange('!', '~');
 
+    /// <summary>Returns whether a text can be one of the <see cref="TraceHeaders"/>: printable ASCII and spaces.</summary>
+    public static bool IsHeaderText(ReadOnlySpan<char> text) => !text.ContainsAnyExceptInRange(' ', '~');
+
     /// <summary>Throws if a message to be sent breaks a rule that every receiver checks.</summary>
     /// <exception cref="ArgumentException"><paramref name="valid"/> is false.</exception>
     public static void Require(bool valid)

@@ -164,6 +164,8 @@ internal sealed class BusyNode : IAsyncDisposable
     {
         while (!_ending.IsCancellationRequested)
         {
+            // Released nodes must also serve the calls that carry baggage.
+            using Activity? trace = Volatile.Read(ref _calls) % 2 == 0 ? RecordedTraces.Start() : null;
             try
             {
                 await _node.All.CallAnyAsync(s_echo, Interlocked.Increment(ref _calls));

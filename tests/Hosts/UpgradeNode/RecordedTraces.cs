@@ -2,12 +2,13 @@ using System.Diagnostics;
 
 namespace NodeGroups.UpgradeHost;
 
-/// <summary>Starts traces that are recorded, so that the messages in them carry their context.</summary>
+/// <summary>Starts traces that are recorded, so that their calls and messages carry a context and baggage.</summary>
 internal static class RecordedTraces
 {
     private static readonly ActivitySource s_source = CreateSource();
 
-    public static Activity Start() => s_source.StartActivity("work") ?? throw new InvalidOperationException("Nobody listens.");
+    public static Activity Start() => s_source.StartActivity("work")?.AddBaggage("tenant", "a")
+        ?? throw new InvalidOperationException("Nobody listens.");
 
     private static ActivitySource CreateSource()
     {

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 
 namespace NodeGroups.Tests;
@@ -28,6 +30,30 @@ internal sealed class NodeOverTcpTests
 
         await using IGroup joined = await second.JoinAsync("g", null, safety.Token);
         Assert.That(joined.View.Members, Has.Count.EqualTo(1));
+    }
+
+    [TestCase(30_000, 100)]
+    [TestCase(5_000, 8_000)]
+    public async Task Each_call_of_a_burst_should_be_served_with_its_own_baggage(int calls, int characters)
+    {
+        using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
+        await using Node first = await Node.StartAsync(TolerantOptions.Local(), safety.Token);
+        NodeOptions options = TolerantOptions.Local();
+        options.Seeds.Add(first.Address);
+        options.HandlerQueueLimit = calls;
+        await using Node second = await Node.StartAsync(options, safety.Token);
+        using IDisposable served = second.Handle(Methods.Echo, static (_, _, _) => ValueTask.FromResult(
+            int.Parse(Activity.Current!.GetBaggageItem("tenant")!, CultureInfo.InvariantCulture)));
+        CallOptions patient = new() { Timeout = TimeSpan.FromSeconds(60) };
+
+        int[] tenants = await Task.WhenAll(Enumerable.Range(0, calls).Select(async tenant =>
+        {
+            string padded = tenant.ToString(CultureInfo.InvariantCulture).PadLeft(characters, '0');
+            using Activity request = new Activity("request").AddBaggage("tenant", padded).Start();
+            return await first.CallAsync(second.Address, Methods.Echo, 0, patient, safety.Token);
+        }));
+
+        Assert.That(tenants, Is.EqualTo(Enumerable.Range(0, calls)));
     }
 
     [Test]

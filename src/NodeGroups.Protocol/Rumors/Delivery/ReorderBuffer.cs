@@ -142,8 +142,9 @@ internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumo
 
     private void CountWaiting(Entry entry, int sign)
     {
-        Footprint += sign * (entry.Bytes + (entry.Count * RetentionBudget.EntryBytes));
-        total.Add(sign * entry.Count, sign * entry.Bytes);
+        int footprint = entry.Bytes + (entry.Count * RetentionBudget.EntryBytes) + entry.Rumors.First.HeaderBytes;
+        Footprint += sign * footprint;
+        total.Add(sign * entry.Count, sign * entry.Bytes, sign * footprint);
     }
 
     private void CountBlocked(Entry entry, int sign)

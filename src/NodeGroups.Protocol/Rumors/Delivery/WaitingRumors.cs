@@ -24,11 +24,11 @@ internal sealed class WaitingRumors(GossipSettings settings, GossipNode node)
     /// <summary>Returns whether the waiting rumors of an origin are about to fill the share of a small heap.</summary>
     public bool NeedsHold(NodeId origin) => _budget?.NeedsHold(origin, _footprint) == true;
 
-    public void Add(int count, int bytes)
+    public void Add(int count, int bytes, int footprint)
     {
         Count += count;
         Bytes += bytes;
-        Charge(bytes + (count * RetentionBudget.EntryBytes));
+        Charge(footprint);
     }
 
     /// <summary>Counts a complete large payload.</summary>

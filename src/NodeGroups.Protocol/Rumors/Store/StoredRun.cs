@@ -38,7 +38,10 @@ internal sealed class StoredRun
     public string Topic { get; private set; } = string.Empty;
 
     /// <summary>Gets the trace context of their publication; null for none.</summary>
-    public string? TraceParent { get; private set; }
+    public PublishedTrace? Trace { get; private set; }
+
+    /// <summary>Gets the memory that this entry takes besides the payloads.</summary>
+    public int EntryBytes => RetentionBudget.EntryBytes + (Trace?.Headers?.HeldBytes ?? 0);
 
     /// <summary>Gets the block that holds the payloads; null if a payload has an array of its own.</summary>
     public PayloadArena.Block? Block { get; private set; }
@@ -80,7 +83,7 @@ internal sealed class StoredRun
         Hops = message.Hops;
         Kind = message.Kind;
         Topic = message.Topic;
-        TraceParent = message.TraceParent;
+        Trace = message.Trace;
         Route = message.Route;
         Arrived = arrived;
         PublishedTicks = arrived.Ticks - age.Ticks;
@@ -100,6 +103,7 @@ internal sealed class StoredRun
     public void Clear()
     {
         Next = null;
+        Trace = null;
         _bytes = default;
         Block = null;
         ClearStates();

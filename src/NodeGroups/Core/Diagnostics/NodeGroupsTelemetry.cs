@@ -181,6 +181,11 @@ public static class NodeGroupsTelemetry
     /// <remarks>A counter, tagged by <see cref="TopicTag"/>.</remarks>
     public const string SubscribersFailed = "nodegroups.subscribers.failed";
 
+    /// <summary>The number of entries of <c>tracestate</c> and baggage that a call or message did not
+    /// <see href="../docs/monitoring.md#traces">propagate</see>, because they were too large.</summary>
+    /// <remarks>A counter.</remarks>
+    public const string TraceEntriesOmitted = "nodegroups.traces.omitted";
+
     /// <summary>The startup duration of child processes, in seconds, tagged by outcome. The tag is <c>Up</c> if the
     /// child started. Otherwise, the tag is the
     /// <see href="../docs/reference/programs.md#why-a-child-failed-to-start">reason for the failure</see>.</summary>

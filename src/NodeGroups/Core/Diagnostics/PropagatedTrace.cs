@@ -17,7 +17,12 @@ internal sealed class PropagatedTrace : Activity
     public static PropagatedTrace Start(string method, ActivityContext caller)
     {
         PropagatedTrace activity = new(method);
-        activity.SetParentId(caller.TraceId, caller.SpanId, caller.TraceFlags);
+        if (caller != default)
+        {
+            activity.SetParentId(caller.TraceId, caller.SpanId, caller.TraceFlags);
+            activity.TraceStateString = caller.TraceState;
+        }
+
         RuntimeDiagnostics.Guard(activity, static one => one.Start());
         return activity;
     }

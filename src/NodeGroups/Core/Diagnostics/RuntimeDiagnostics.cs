@@ -77,6 +77,14 @@ internal static class RuntimeDiagnostics
         }
     }
 
+    public static void TraceEntriesOmitted(KeyValuePair<string, object?> node, int count)
+    {
+        if (Instruments is { TraceEntriesOmitted: { Enabled: true } omitted })
+        {
+            Guard((omitted, node, count), static run => run.omitted.Add(run.count, run.node));
+        }
+    }
+
     /// <summary>
     /// Records a probe's round-trip time on the thread pool, because the node's loop calls this method.
     /// </summary>

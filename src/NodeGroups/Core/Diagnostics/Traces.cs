@@ -14,10 +14,6 @@ internal static class Traces
     /// <summary>Gets whether a publication would be traced, which requires a listener and a current activity.</summary>
     public static bool ArePublicationsTraced => Activity.Current is not null && HasListeners;
 
-    /// <summary>Reads a trace context from another node; the default value if it is none.</summary>
-    public static ActivityContext Parse(string traceParent) =>
-        ActivityContext.TryParse(traceParent, null, isRemote: true, out ActivityContext context) ? context : default;
-
     /// <summary>Starts the activity of a call. Returns null if there is no listener, or if the call belongs to the
     /// library and not to an activity of the application.</summary>
     public static Activity? StartCall(string method, GroupName group, NodeAddress server)
@@ -35,9 +31,10 @@ internal static class Traces
 
     /// <summary>Starts the activity of a handler. Returns null if there is no listener, or for a call of the library
     /// that does not belong to an activity. Without a listener, the caller's trace still passes through.</summary>
-    public static Activity? StartHandler(in CallContext call, string traceParent)
+    public static Activity? StartHandler(in CallContext call, string traceParent, TraceHeaders? headers)
     {
-        bool hasParent = ActivityContext.TryParse(traceParent, null, isRemote: true, out ActivityContext parent);
+        ActivityContext parent = TracePropagation.ExtractContext(traceParent, headers);
+        bool hasParent = parent != default;
         Activity? activity = null;
         if (HasListeners && (hasParent || call.IsGossip || !ReservedNames.Contains(call.Method)))
         {
@@ -57,12 +54,13 @@ internal static class Traces
             activity = Start(call.Method, call.IsGossip ? ActivityKind.Consumer : ActivityKind.Server, parent, tags);
         }
 
-        return activity ?? (hasParent ? PropagatedTrace.Start(call.Method, parent) : null);
+        return Continue(activity, call.Method, parent, headers);
     }
 
     /// <summary>Starts the activity of a subscriber. Without a listener, the publisher's trace still passes through.</summary>
     /// <returns>Null if there is neither a listener nor a publisher's trace.</returns>
-    public static Activity? StartSubscriber(string topic, in RumorId message, ActivityContext parent)
+    public static Activity? StartSubscriber(
+        string topic, in RumorId message, ActivityContext parent, TraceHeaders? headers)
     {
         Activity? activity = null;
         if (HasListeners)
@@ -73,7 +71,7 @@ internal static class Traces
             activity = Start($"process {message.Group}", ActivityKind.Consumer, parent, tags);
         }
 
-        return activity ?? (parent == default ? null : PropagatedTrace.Start(topic, parent));
+        return Continue(activity, topic, parent, headers);
     }
 
     /// <summary>Starts the activity of a publication.</summary>
@@ -116,6 +114,20 @@ internal static class Traces
     {
         Fail(activity, exception.GetType().FullName);
         End(activity);
+    }
+
+    /// <summary>Returns the activity that carries the sender's trace and baggage, also if no listener has started
+    /// one.</summary>
+    private static Activity? Continue(Activity? started, string name, ActivityContext parent, TraceHeaders? headers)
+    {
+        if (parent == default && headers is null)
+        {
+            return started;
+        }
+
+        Activity activity = started ?? PropagatedTrace.Start(name, parent);
+        TracePropagation.ExtractBaggage(headers, activity);
+        return activity;
     }
 
     private static void Fail(Activity? activity, string? error)

@@ -24,7 +24,8 @@ internal sealed class RumorPublisher(NodeContext context)
             : PublishAsync(group, kind, topic, payload, trace: null, cancellationToken);
 
     private ValueTask<RumorId> PublishAsync(
-        GroupName group, RumorKind kind, string topic, byte[] payload, string? trace, CancellationToken cancellationToken)
+        GroupName group, RumorKind kind, string topic, byte[] payload, PublishedTrace? trace,
+        CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested || context.IsStopping
             || context.Runtime.TryPublish(group, kind, topic, payload, trace) is not { } id)
@@ -51,7 +52,9 @@ internal sealed class RumorPublisher(NodeContext context)
             // Without a trace context, each subscriber would start and sample a new trace. The parent's context is the
             // same for all messages of a request, so they can still be batched into one run.
             Activity? carried = activity is { Recorded: true } ? activity : parent;
-            string? trace = carried is { IdFormat: ActivityIdFormat.W3C } ? carried.Id : null;
+            PublishedTrace? trace = carried is { IdFormat: ActivityIdFormat.W3C, Id: { } traceId }
+                ? new(traceId, TracePropagation.Inject(carried, TraceHeaders.RumorLimit, context.Runtime.MetricTag))
+                : null;
             RumorId id = await PublishAsync(group, kind, topic, payload, trace, cancellationToken).ConfigureAwait(false);
             Traces.End(activity, id);
             return id;
@@ -64,7 +67,8 @@ internal sealed class RumorPublisher(NodeContext context)
     }
 
     private async ValueTask<RumorId> PublishOnceAsync(
-        GroupName group, RumorKind kind, string topic, byte[] payload, string? trace, CancellationToken cancellationToken)
+        GroupName group, RumorKind kind, string topic, byte[] payload, PublishedTrace? trace,
+        CancellationToken cancellationToken)
     {
         context.ThrowIfStopped();
         NodeRuntime runtime = context.Runtime;
@@ -83,7 +87,7 @@ internal sealed class RumorPublisher(NodeContext context)
         long token = runtime.Publications.Add(published);
         try
         {
-            PublishRumor command = new(token, group, kind, topic, payload) { Description = description, TraceParent = trace };
+            PublishRumor command = new(token, group, kind, topic, payload) { Description = description, Trace = trace };
             await runtime.PostAsync(command, cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException)

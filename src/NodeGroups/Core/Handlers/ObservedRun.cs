@@ -23,9 +23,10 @@ internal sealed class ObservedRun
     /// <param name="loop">The node's loop.</param>
     /// <param name="call">The call.</param>
     /// <param name="traceParent">See <see cref="CallOrigin"/>.</param>
-    public static ObservedRun? Start(INodeLoop loop, in CallContext call, string traceParent)
+    /// <param name="headers">The state and baggage of the caller's trace.</param>
+    public static ObservedRun? Start(INodeLoop loop, in CallContext call, string traceParent, TraceHeaders? headers)
     {
-        Activity? activity = Traces.StartHandler(call, traceParent);
+        Activity? activity = Traces.StartHandler(call, traceParent, headers);
         return activity is null && !CallMetrics.AreHandlersTimed ? null : new ObservedRun(loop, call.Method, activity);
     }
 

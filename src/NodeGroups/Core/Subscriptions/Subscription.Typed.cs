@@ -36,7 +36,11 @@ internal sealed class Subscription<T>(
                     LostBefore = TakeLost(id),
                     IsHistory = rumor.First.IsHistory,
                 };
-                return rumor.First.TraceParent is { } trace ? message with { TraceContext = Traces.Parse(trace) } : message;
+                return rumor.First.Trace is not { } trace ? message : message with
+                {
+                    TraceContext = TracePropagation.ExtractContext(trace.Parent, trace.Headers),
+                    TraceHeaders = trace.Headers,
+                };
             }
 
             long count = CountUnreadable();

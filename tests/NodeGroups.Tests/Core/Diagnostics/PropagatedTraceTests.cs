@@ -35,6 +35,6 @@ internal sealed class PropagatedTraceTests
     {
         CallContext call = new(NodeId.None, default, default, "test.echo", null);
 
-        Assert.That(Traces.StartHandler(call, traceParent), Is.Null);
+        Assert.That(Traces.StartHandler(call, traceParent, headers: null), Is.Null);
     }
 }

@@ -105,7 +105,8 @@ internal sealed class Subscriber<TService, T>(
     /// <summary>A separate method, so that the activity does not stay current for the next message.</summary>
     private async Task ReceiveAsync(Rumor<T> message, CancellationToken stop)
     {
-        Activity? activity = Traces.StartSubscriber(subscription.Topic.Name, message.Id, message.TraceContext);
+        Activity? activity = Traces.StartSubscriber(
+            subscription.Topic.Name, message.Id, message.TraceContext, message.TraceHeaders);
         if (await CallAsync(receive, message, stop).ConfigureAwait(false) is { } exception)
         {
             _diagnostics.OnMessageFailed(message.Id, exception);
