@@ -25,8 +25,8 @@ internal sealed record CronProgress(string Schedule, DateTimeOffset? Next, DateT
         }
 
         // An occurrence of both schedules must not be lost because it fell into the hand-over.
-        DateTimeOffset? missed = Next is { } next && next <= now && schedule.Contains(next) ? next : null;
-        return new CronProgress(schedule.Text, schedule.FindNext(now), Running ?? missed);
+        bool isMissed = Next is { } next && next <= now && schedule.Contains(next);
+        return this with { Schedule = schedule.Text, Next = isMissed ? Next : schedule.FindNext(now) };
     }
 
     /// <summary>Returns the progress at the start of a run that covers all occurrences up to now.</summary>

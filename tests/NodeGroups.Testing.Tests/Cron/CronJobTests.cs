@@ -188,6 +188,25 @@ internal sealed class CronJobTests
         });
 
     [Test]
+    public Task Missed_occurrence_of_both_schedules_should_follow_an_interrupted_run() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            CronApplication app = new(cluster)
+            {
+                Expression = "1-3 * * * *",
+                Work = (clock, _, stop) => Task.Delay(Seconds(cluster.Elapsed < Seconds(100) ? 600 : 1), clock, stop),
+            };
+            await app.AddAsync();
+            await app.UntilSecondAsync(200);
+
+            app.Expression = "1-3,30 * * * *";
+            await app.DeployAsync();
+
+            await app.UntilSecondAsync(300);
+            Assert.That(app.Completed, Is.EqualTo([1, 3]));
+        });
+
+    [Test]
     public Task Occurrence_of_both_schedules_should_run_although_it_falls_into_the_hand_over() =>
         TestCluster.RunAsync(1, static async cluster =>
         {
