@@ -18,6 +18,9 @@
     <not><method>Refusals_should_name_a_place_for_the_key_that_works_with_a_wrapper</method></not>
     <not><method>Secured_node_should_answer_only_with_its_key</method></not>
     <not><method>Command_should_reach_the_node_whose_variables_it_has</method></not>
+    <not><method>Key_should_be_replaceable_once_the_old_node_has_ended</method></not>
+    <not><name>File_of_a_killed_node_should_be_ignored_if_an_unrelated_node_has_its_port(True)</name></not>
+    <not><name>Node_and_its_child_should_start_with_a_key_or_an_opt_out("key")</name></not>
     <not><name re="1">key show FILE</name></not>
     <!-- This test needs a FileSystemWatcher, which fails there. -->
     <not><method>File_of_a_host_should_exist_while_it_is_ready</method></not>

@@ -142,9 +142,8 @@ internal sealed class ReorderBuffer(GroupScope group, OriginLog log, WaitingRumo
 
     private void CountWaiting(Entry entry, int sign)
     {
-        int footprint = entry.Bytes + (entry.Count * RetentionBudget.EntryBytes) + entry.Rumors.First.HeaderBytes;
-        Footprint += sign * footprint;
-        total.Add(sign * entry.Count, sign * entry.Bytes, sign * footprint);
+        Footprint += sign * (entry.Bytes + (entry.Count * RetentionBudget.EntryBytes));
+        total.Add(sign * entry.Count, sign * entry.Bytes);
     }
 
     private void CountBlocked(Entry entry, int sign)

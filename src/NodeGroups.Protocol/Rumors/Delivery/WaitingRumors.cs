@@ -24,11 +24,11 @@ internal sealed class WaitingRumors(GossipSettings settings, GossipNode node)
     /// <summary>Returns whether the waiting rumors of an origin are about to fill the share of a small heap.</summary>
     public bool NeedsHold(NodeId origin) => _budget?.NeedsHold(origin, _footprint) == true;
 
-    public void Add(int count, int bytes, int footprint)
+    public void Add(int count, int bytes)
     {
         Count += count;
         Bytes += bytes;
-        Charge(footprint);
+        Charge(bytes + (count * RetentionBudget.EntryBytes));
     }
 
     /// <summary>Counts a complete large payload.</summary>

@@ -331,7 +331,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         _order.Add(run, isOld);
         Count += run.Count;
         Bytes += bytes;
-        Charge(bytes + run.EntryBytes);
+        Charge(bytes + RetentionBudget.EntryBytes);
         Stored += ShareOf(bytes, run.Count);
         _latestBytes = bytes / run.Count;
         while (Count > 1 && (Count > settings.RetainedRumorsLimit || Bytes > settings.RetainedBytesLimit))
@@ -392,7 +392,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         int bytes = run.BytesOf(run.Sequence, count);
         Bytes -= bytes;
         run.RemoveFirst(count);
-        Charge(run.Count == 0 ? -bytes - run.EntryBytes : -bytes);
+        Charge(run.Count == 0 ? -bytes - RetentionBudget.EntryBytes : -bytes);
     }
 
     private void Charge(int bytes)

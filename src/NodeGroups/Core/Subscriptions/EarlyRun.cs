@@ -56,7 +56,7 @@ internal sealed class EarlyRun(RumorMessage first, long arrivedAt, long arrival)
         return true;
     }
 
-    /// <returns>The size of its payload, and with the last rumor that of the trace's headers.</returns>
+    /// <returns>The size of its payload.</returns>
     public int RemoveOldest()
     {
         int bytes;
@@ -75,7 +75,6 @@ internal sealed class EarlyRun(RumorMessage first, long arrivedAt, long arrival)
         _removed++;
         if (--Count == 0)
         {
-            bytes += _first.HeaderBytes;
             ReturnArray();
         }
         else if (_payloads.Length > 8 * Math.Max(SmallestArray, Payloads.Length))
@@ -102,7 +101,7 @@ internal sealed class EarlyRun(RumorMessage first, long arrivedAt, long arrival)
     }
 
     private bool IsLikeFirst(RumorMessage other) => other.Origin == _first.Origin && other.Hops == _first.Hops
-        && other.IsHistory == _first.IsHistory && other.Trace == _first.Trace;
+        && other.IsHistory == _first.IsHistory && other.TraceParent == _first.TraceParent;
 
     private void MovePayloads(int extraBytes)
     {
