@@ -19,5 +19,5 @@ internal sealed record RumorTrace(GroupName Group, NodeId Origin, ulong Sequence
     /// <summary>Returns the message that must follow this one, or null. A node of 0.1.2848 skips a trace that has
     /// headers, so it needs a copy without them.</summary>
     public RumorTrace? WithoutHeaders() =>
-        Trace.Headers is null ? null : this with { Trace = new PublishedTrace(Trace.Parent) };
+        Trace.HasHeaders ? this with { Trace = new PublishedTrace(Trace.Parent) } : null;
 }

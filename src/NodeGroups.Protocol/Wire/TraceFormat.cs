@@ -17,13 +17,13 @@ internal static class TraceFormat
         writer.WriteId(message.Origin);
         writer.WriteVarint(message.Sequence);
         writer.WriteAscii(message.Trace.Parent);
-        if (message is { Count: 1, Trace.Headers: null })
+        if (message is { Count: 1, Trace.HasHeaders: false })
         {
             return MessageTag.RumorTrace;
         }
 
         writer.WriteVarint((ulong)message.Count);
-        if (message.Trace.Headers is not { } headers)
+        if (message.Trace.Headers is not { Length: > 0 } headers)
         {
             return MessageTag.RunTrace;
         }

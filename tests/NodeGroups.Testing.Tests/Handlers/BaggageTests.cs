@@ -80,17 +80,7 @@ internal sealed class BaggageTests
     [Test]
     public Task Entries_that_do_not_fit_should_be_omitted_and_counted() => TestCluster.RunAsync(1, static async cluster =>
     {
-        long omitted = 0;
-        using MeterListener meters = new();
-        meters.InstrumentPublished = static (instrument, listener) =>
-        {
-            if (instrument.Name == NodeGroupsTelemetry.TraceEntriesOmitted)
-            {
-                listener.EnableMeasurementEvents(instrument);
-            }
-        };
-        meters.SetMeasurementEventCallback<long>((_, count, _, _) => omitted += count);
-        meters.Start();
+        using OmittedEntries omitted = new();
         using ActivityListener listener = Listen();
         INode[] nodes = await StartAsync(cluster, 2);
         List<string> keys = [];
@@ -103,10 +93,10 @@ internal sealed class BaggageTests
         using Activity request = StartRequest("a").AddBaggage("large", new string('x', 7_000));
 
         await nodes[0].CallAsync(nodes[1].Address, s_relay, "");
-        Assert.That(omitted, Is.Zero);
+        Assert.That(omitted.Count, Is.Zero);
         await nodes[0].All.GossipCallAsync(s_relay, "");
         await cluster.DelayAsync(Seconds(1));
-        Assert.That(omitted, Is.EqualTo(1));
+        Assert.That(omitted.Count, Is.EqualTo(1));
 
         // This propagator has no limit of its own, and does not validate the state.
         request.AddBaggage("huge", new string('x', 100_000)).TraceStateString = "vendor=ä";
@@ -116,11 +106,11 @@ internal sealed class BaggageTests
         }
 
         Assert.That(keys, Is.EqualTo(["large tenant", "tenant", "large tenant"]));
-        Assert.That(omitted, Is.EqualTo(3));
+        Assert.That(omitted.Count, Is.EqualTo(3));
 
-        (omitted, request.TraceStateString) = (0, null);
+        (omitted.Count, request.TraceStateString) = (0, null);
         await nodes[0].CallAsync(nodes[1].Address, s_relay, "");
-        Assert.That(omitted, Is.EqualTo(3 - keys[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries).Length).And.Positive);
+        Assert.That(omitted.Count, Is.EqualTo(3 - keys[^1].Split(' ', StringSplitOptions.RemoveEmptyEntries).Length).And.Positive);
     });
 
     [Test]
@@ -153,6 +143,60 @@ internal sealed class BaggageTests
         }
     });
 
+    [Test]
+    public Task Baggage_should_displace_no_message_or_call_in_a_small_heap([Values] bool isCall) =>
+        TestCluster.RunAsync(1, isCall, static async (cluster, isCall) =>
+        {
+            const int Count = 8_000;
+            using ActivityListener listener = Listen();
+            using OmittedEntries omitted = new();
+            TaskCompletionSource resumed = new();
+            List<bool> hadBaggage = [];
+            TestHost sender = await cluster.StartAsync("sender");
+            TestHost reader = await cluster.StartAsync(
+                "reader",
+                host => host.Services
+                    .AddNodeGroupsHandler(Desk.Ask, (INode _, string _, CancellationToken _) => RecordAsync())
+                    .AddNodeGroupsSubscriber(Desk.News, (INode _, Rumor<string> _, CancellationToken _) => RecordAsync()),
+                new TestHostSetup { HeapLimit = 48 << 20 });
+            await cluster.DelayAsync(Seconds(5));
+
+            List<Task> sent = [];
+            for (int i = 0; i < Count; i++)
+            {
+                sent.Add(await SendAsync());
+            }
+
+            await cluster.DelayAsync(Seconds(1));
+            resumed.SetResult();
+            await Task.WhenAll(sent);
+            await cluster.UntilAsync(() => hadBaggage.Count == Count, Seconds(5));
+            Assert.That(omitted.Count, Is.EqualTo(hadBaggage.Count(static had => !had)).And.InRange(Count / 2, Count - 1_000));
+
+            await await SendAsync();
+            await cluster.UntilAsync(() => hadBaggage.Count > Count, Seconds(5));
+            Assert.That(hadBaggage[^1], Is.True);
+
+            async Task<Task> SendAsync()
+            {
+                using Activity request = new Activity("request").AddBaggage("tenant", new string('x', 900)).Start();
+                if (isCall)
+                {
+                    return sender.Node.CallAsync(reader.Address, Desk.Ask, "").AsTask();
+                }
+
+                await sender.Node.All.GossipAsync(Desk.News, "");
+                return Task.CompletedTask;
+            }
+
+            async Task<string> RecordAsync()
+            {
+                await resumed.Task;
+                hadBaggage.Add(Activity.Current?.GetBaggageItem("tenant") is not null);
+                return "";
+            }
+        });
+
     private static async Task<INode[]> StartAsync(TestCluster cluster, int count)
     {
         for (int i = 0; i < count; i++)
@@ -179,6 +223,28 @@ internal sealed class BaggageTests
         };
         ActivitySource.AddActivityListener(listener);
         return listener;
+    }
+
+    private sealed class OmittedEntries : IDisposable
+    {
+        private readonly MeterListener _listener = new();
+
+        public OmittedEntries()
+        {
+            _listener.InstrumentPublished = static (instrument, listener) =>
+            {
+                if (instrument.Name == NodeGroupsTelemetry.TraceEntriesOmitted)
+                {
+                    listener.EnableMeasurementEvents(instrument);
+                }
+            };
+            _listener.SetMeasurementEventCallback<long>((_, count, _, _) => Count += count);
+            _listener.Start();
+        }
+
+        public long Count { get; set; }
+
+        public void Dispose() => _listener.Dispose();
     }
 
     private sealed class PropagatorScope : IDisposable

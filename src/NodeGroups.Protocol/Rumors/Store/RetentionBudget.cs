@@ -21,6 +21,8 @@ internal sealed class RetentionBudget(long limit, IEffects effects)
 
     public long Limit => limit;
 
+    public HeaderBudget Headers { get; } = new(limit / 2);
+
     public bool IsHalfUsed => _used >= limit / 2;
 
     /// <summary>Gets or sets the memory of this node's rumors whose requested acknowledgements are

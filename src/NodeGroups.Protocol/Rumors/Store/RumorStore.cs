@@ -332,6 +332,7 @@ internal sealed class RumorStore(GossipSettings settings, GroupPeers peers, Pred
         Count += run.Count;
         Bytes += bytes;
         Charge(bytes + RetentionBudget.EntryBytes);
+        budget?.Headers.Add(run.Trace);
         Stored += ShareOf(bytes, run.Count);
         _latestBytes = bytes / run.Count;
         while (Count > 1 && (Count > settings.RetainedRumorsLimit || Bytes > settings.RetainedBytesLimit))

@@ -40,9 +40,6 @@ internal sealed class StoredRun
     /// <summary>Gets the trace context of their publication; null for none.</summary>
     public PublishedTrace? Trace { get; private set; }
 
-    /// <summary>Gets the memory that this entry takes besides the payloads.</summary>
-    public int EntryBytes => RetentionBudget.EntryBytes + (Trace?.Headers?.HeldBytes ?? 0);
-
     /// <summary>Gets the block that holds the payloads; null if a payload has an array of its own.</summary>
     public PayloadArena.Block? Block { get; private set; }
 

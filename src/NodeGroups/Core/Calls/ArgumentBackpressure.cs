@@ -16,11 +16,14 @@ internal sealed class ArgumentBackpressure(long limit, Action catchUp)
 
     private long _bytes;
 
-    public void OnPosted(in OutgoingCall call)
+    /// <summary>Counts a call with the memory of its trace's headers.</summary>
+    public void OnPosted(in OutgoingCall call, int headerBytes = 0)
     {
+        int bytes = call.Payload.Length + headerBytes;
+
         // The library limits its own calls, and may make them on the loop, which cannot wait for itself.
-        if (call.Payload.Length > SmallBytes && !ReservedNames.Contains(call.Method)
-            && Interlocked.Add(ref _bytes, call.Payload.Length) >= limit)
+        if (bytes > SmallBytes && !ReservedNames.Contains(call.Method)
+            && Interlocked.Add(ref _bytes, bytes) >= limit)
         {
             catchUp();
             Volatile.Write(ref _bytes, 0);

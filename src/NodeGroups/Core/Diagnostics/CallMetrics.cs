@@ -62,7 +62,7 @@ internal static class CallMetrics
 
     /// <summary>Returns whether a method runs the application's code. The library's own calls are not recorded, because
     /// its long polls would dominate every percentile.</summary>
-    private static bool IsOfApplication(string method) =>
+    public static bool IsOfApplication(string method) =>
         ReservedNames.Contains(method) ? method == ReservedNames.InvokeCallback : method != FinishHubMethods;
 
     private static void Record(

@@ -182,7 +182,8 @@ public static class NodeGroupsTelemetry
     public const string SubscribersFailed = "nodegroups.subscribers.failed";
 
     /// <summary>The number of entries of <c>tracestate</c> and baggage that a call or message did not
-    /// <see href="../docs/monitoring.md#traces">propagate</see>, because they were too large.</summary>
+    /// <see href="../docs/monitoring.md#traces">propagate</see>, because they were too large, or a queue had no
+    /// memory for them.</summary>
     /// <remarks>A counter.</remarks>
     public const string TraceEntriesOmitted = "nodegroups.traces.omitted";
 

@@ -79,9 +79,19 @@ internal static class RuntimeDiagnostics
 
     public static void TraceEntriesOmitted(KeyValuePair<string, object?> node, int count)
     {
-        if (Instruments is { TraceEntriesOmitted: { Enabled: true } omitted })
+        if (count > 0 && Instruments is { TraceEntriesOmitted: { Enabled: true } omitted })
         {
             Guard((omitted, node, count), static run => run.omitted.Add(run.count, run.node));
+        }
+    }
+
+    /// <summary>Counts on the thread pool, because listeners must not run on the node's loop.</summary>
+    public static void TraceEntriesOmittedOnLoop(KeyValuePair<string, object?> node, int count)
+    {
+        if (Instruments is { TraceEntriesOmitted.Enabled: true })
+        {
+            ThreadPool.UnsafeQueueUserWorkItem(
+                static one => TraceEntriesOmitted(one.node, one.count), (node, count), preferLocal: false);
         }
     }
 

@@ -16,13 +16,13 @@ internal static class TracePropagation
     private const string LegacyBaggageHeader = "Correlation-Context";
 
     /// <summary>Returns the headers of an activity. Entries that do not fit are omitted and counted.</summary>
-    /// <param name="activity">The activity, if any.</param>
+    /// <param name="activity">The activity.</param>
     /// <param name="limit">The most characters of both headers together.</param>
     /// <param name="node">The tag of the node in metrics.</param>
     /// <returns>Null if there is nothing to send.</returns>
-    public static TraceHeaders? Inject(Activity? activity, int limit, in KeyValuePair<string, object?> node)
+    public static TraceHeaders? Inject(Activity activity, int limit, in KeyValuePair<string, object?> node)
     {
-        if (activity is null || (string.IsNullOrEmpty(activity.TraceStateString) && !activity.Baggage.Any()))
+        if (string.IsNullOrEmpty(activity.TraceStateString) && !activity.Baggage.Any())
         {
             return null;
         }
@@ -37,14 +37,10 @@ internal static class TracePropagation
         string baggage = Fit(carrier.Baggage, limit - state.Length);
 
         // The propagator has limits of its own. If it wrote nothing at all, the application has turned it off.
-        int offered = CountEntries(carrier.State) + (carrier.Parent is null ? 0 : activity.Baggage.Count());
-        int omitted = offered - CountEntries(state) - CountEntries(baggage);
-        if (omitted > 0)
-        {
-            RuntimeDiagnostics.TraceEntriesOmitted(node, omitted);
-        }
-
-        return state.Length + baggage.Length > 0 ? new TraceHeaders(state, baggage) : null;
+        TraceHeaders headers = new(state, baggage);
+        int offered = TraceHeaders.CountEntries(carrier.State) + (carrier.Parent is null ? 0 : activity.Baggage.Count());
+        RuntimeDiagnostics.TraceEntriesOmitted(node, offered - headers.Entries);
+        return headers.Length > 0 ? headers : null;
     }
 
     /// <summary>Reads the trace context that another node has sent; the default value if it is none.</summary>
@@ -78,8 +74,6 @@ internal static class TracePropagation
             carrier => DistributedContextPropagator.Current.ExtractTraceIdAndState(carrier, Get, out _, out state));
         return state;
     }
-
-    private static int CountEntries(string header) => header.Length == 0 ? 0 : header.AsSpan().Count(',') + 1;
 
     /// <summary>Keeps the entries of a header that fit. A large entry does not displace smaller ones.</summary>
     private static string Fit(string header, int limit)

@@ -53,7 +53,7 @@ internal sealed class RumorPublisher(NodeContext context)
             // same for all messages of a request, so they can still be batched into one run.
             Activity? carried = activity is { Recorded: true } ? activity : parent;
             PublishedTrace? trace = carried is { IdFormat: ActivityIdFormat.W3C, Id: { } traceId }
-                ? new(traceId, TracePropagation.Inject(carried, TraceHeaders.RumorLimit, context.Runtime.MetricTag))
+                ? new PublishedTrace(traceId, CreateHeaders(carried, topic))
                 : null;
             RumorId id = await PublishAsync(group, kind, topic, payload, trace, cancellationToken).ConfigureAwait(false);
             Traces.End(activity, id);
@@ -65,6 +65,10 @@ internal sealed class RumorPublisher(NodeContext context)
             throw;
         }
     }
+
+    private TraceHeaders? CreateHeaders(Activity activity, string topic) => ReservedNames.Contains(topic)
+        ? null
+        : TracePropagation.Inject(activity, TraceHeaders.RumorLimit, context.Runtime.MetricTag);
 
     private async ValueTask<RumorId> PublishOnceAsync(
         GroupName group, RumorKind kind, string topic, byte[] payload, PublishedTrace? trace,

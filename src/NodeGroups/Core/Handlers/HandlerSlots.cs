@@ -31,6 +31,7 @@ internal sealed class HandlerSlots(int limit, int queueLimit, long? budget = nul
     private int _nestedActive;
     private long _arrivals;
     private long _waitingBytes;
+    private long _waitingHeaderBytes;
 
     public int Waiting => _ordinaryWaiting + _nestedWaiting;
 
@@ -56,6 +57,13 @@ internal sealed class HandlerSlots(int limit, int queueLimit, long? budget = nul
 
         waiting++;
         Charge(handlerQueue, invocation.PayloadBytes);
+        if (_waitingHeaderBytes + invocation.HeaderBytes > budget)
+        {
+            // Headers have a budget of their own, because baggage must never make a call fail.
+            invocation.OmitHeaders();
+        }
+
+        _waitingHeaderBytes += invocation.HeaderBytes;
         invocation.Arrival = _arrivals++;
         handlerQueue.Waiting.AddLast(invocation.QueueNode ??= new LinkedListNode<Invocation>(invocation));
         if (handlerQueue.Waiting.Count == 1)
@@ -77,6 +85,7 @@ internal sealed class HandlerSlots(int limit, int queueLimit, long? budget = nul
 
         queue.Remove(node);
         Charge(invocation.Queue, -invocation.PayloadBytes);
+        _waitingHeaderBytes -= invocation.HeaderBytes;
         CountWaiting(invocation.Queue)--;
         if (queue.Count == 0)
         {

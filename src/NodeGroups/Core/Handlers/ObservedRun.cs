@@ -26,6 +26,7 @@ internal sealed class ObservedRun
     /// <param name="headers">The state and baggage of the caller's trace.</param>
     public static ObservedRun? Start(INodeLoop loop, in CallContext call, string traceParent, TraceHeaders? headers)
     {
+        RuntimeDiagnostics.TraceEntriesOmitted(loop.MetricTag, headers?.OmittedEntries ?? 0);
         Activity? activity = Traces.StartHandler(call, traceParent, headers);
         return activity is null && !CallMetrics.AreHandlersTimed ? null : new ObservedRun(loop, call.Method, activity);
     }

@@ -101,7 +101,7 @@ internal sealed class EarlyRun(RumorMessage first, long arrivedAt, long arrival)
     }
 
     private bool IsLikeFirst(RumorMessage other) => other.Origin == _first.Origin && other.Hops == _first.Hops
-        && other.IsHistory == _first.IsHistory && other.TraceParent == _first.TraceParent;
+        && other.IsHistory == _first.IsHistory && other.Trace == _first.Trace;
 
     private void MovePayloads(int extraBytes)
     {

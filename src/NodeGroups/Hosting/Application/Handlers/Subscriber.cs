@@ -105,6 +105,7 @@ internal sealed class Subscriber<TService, T>(
     /// <summary>A separate method, so that the activity does not stay current for the next message.</summary>
     private async Task ReceiveAsync(Rumor<T> message, CancellationToken stop)
     {
+        RuntimeDiagnostics.TraceEntriesOmitted(context.Runtime.MetricTag, message.TraceHeaders?.OmittedEntries ?? 0);
         Activity? activity = Traces.StartSubscriber(
             subscription.Topic.Name, message.Id, message.TraceContext, message.TraceHeaders);
         if (await CallAsync(receive, message, stop).ConfigureAwait(false) is { } exception)
