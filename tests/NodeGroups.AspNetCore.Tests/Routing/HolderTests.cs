@@ -163,6 +163,60 @@ internal sealed class HolderTests
     });
 
     [Test]
+    public Task Instance_that_was_alone_should_grant_no_key_that_the_others_hold() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        cluster.CutsEndConnections = true;
+        TestHost[] hosts = await cluster.StartFarmAsync(3);
+        (TestHost alone, TestHost holder, TestHost taker) = (hosts[0], hosts[1], hosts[2]);
+        cluster.Cut([holder, taker], [alone]);
+        cluster.Crash(alone);
+        await cluster.DelayAsync(Seconds(30));
+        await cluster.RestartAsync(alone);
+        HolderView merged = new([.. alone.Node.All.View.Members, .. holder.Node.All.View.Members]);
+        string key = Enumerable.Range(0, 1000).Select(static i => $"jobs/{i}")
+            .First(key => merged.FindOwner(KeyHash.Of(key)).Id == alone.Node.Id);
+        IKeyHold hold = await holder.HoldAsync(key);
+
+        // The holder's report reaches the key's owner after the query does.
+        holder.Lag = Seconds(0.2);
+        cluster.Heal();
+        await cluster.UntilAsync(() => alone.Node.All.View.Members.Count == 3 && taker.Node.All.View.Members.Count == 3);
+
+        Assert.That(await taker.TryHoldAsync(key), Is.Null);
+        await cluster.DelayAsync(Seconds(2));
+        Assert.That(hold.Lost.IsCancellationRequested, Is.False);
+    });
+
+    [TestCase(false, 0.05)]
+    [TestCase(true, 3.1)]
+    public Task Join_should_delay_new_keys_only_until_the_instance_has_reported(bool isOneFrozen, double seconds) =>
+        TestCluster.RunAsync(1, (isOneFrozen, seconds), static async (cluster, join) =>
+        {
+            TestHost[] hosts = await cluster.StartFarmAsync(3);
+            HolderView before = new(hosts[0].Node.All.View.Members);
+            if (join.isOneFrozen)
+            {
+                cluster.Pause(hosts[2], Seconds(5));
+            }
+
+            Task<TestHost> joining = cluster.StartWebAsync();
+            await cluster.UntilAsync(() => hosts[0].Node.All.View.Members.Count == 4);
+            HolderView after = new(hosts[0].Node.All.View.Members);
+            string key = Enumerable.Range(0, 1000).Select(static i => $"jobs/{i}").First(key =>
+                before.FindOwner(KeyHash.Of(key)).Id == hosts[0].Node.Id && after.FindOwner(KeyHash.Of(key)).Id == hosts[0].Node.Id);
+
+            TimeSpan longest = TimeSpan.Zero;
+            for (TimeSpan end = cluster.Elapsed + Seconds(8); cluster.Elapsed < end; await cluster.DelayAsync(Seconds(0.05)))
+            {
+                TimeSpan wait = await cluster.MeasureAsync(async () => (await hosts[1].HoldAsync(key)).Dispose());
+                longest = wait > longest ? wait : longest;
+            }
+
+            await joining;
+            Assert.That(longest, Is.LessThan(Seconds(join.seconds)));
+        });
+
+    [Test]
     public Task Broken_link_should_affect_only_its_two_instances_until_it_heals() => TestCluster.RunAsync(1, static async cluster =>
     {
         TestHost[] hosts = await cluster.StartFarmAsync(3);

@@ -57,7 +57,8 @@ internal sealed class KeyDirectory(NodeId self)
             return entry.Holder;
         }
 
-        if (_sinceAgreement.Count == 0 || _sinceAgreement.Exists(view => view.FindOwner(key).Id != self))
+        if (_sinceAgreement.Count == 0 || _sinceAgreement.Exists(view => view.FindOwner(key).Id != self)
+            || AwaitsNewMember())
         {
             return NodeId.None;
         }
@@ -95,6 +96,11 @@ internal sealed class KeyDirectory(NodeId self)
         _reported.Add(sender);
         return Replace(sender, keys, now);
     }
+
+    /// <summary>Returns whether a member that is new since the last agreement has not reported. It can come from the
+    /// other side of a partition, where another owner has granted this instance's keys.</summary>
+    private bool AwaitsNewMember() => _sinceAgreement.Count > 1 && _sinceAgreement[^1].Members.Any(
+        member => !_reported.Contains(member.Id) && _sinceAgreement.Exists(view => !view.Contains(member.Id)));
 
     private List<(KeyHash Key, NodeId Loser)> Replace(NodeId holder, List<ReportedKey> keys, TimeSpan now)
     {
