@@ -21,14 +21,25 @@ internal sealed class OutgoingCalls(Peer target, ulong lastNumber)
 
     public int Count => _waiting.Count;
 
+    /// <summary>The sum of the calls' <see cref="PendingCall.HeaderBytes"/>.</summary>
+    public int HeaderBytes { get; private set; }
+
     /// <summary>This peer's node in the <see cref="OutgoingTable"/>'s list of idle peers.</summary>
     public LinkedListNode<OutgoingCalls> IdleNode => field ??= new LinkedListNode<OutgoingCalls>(this);
 
-    public void Add(PendingCall call) => _waiting.Add(call.CallId, call);
+    public void Add(PendingCall call)
+    {
+        _waiting.Add(call.CallId, call);
+        HeaderBytes += call.HeaderBytes;
+    }
 
     public PendingCall? Find(ulong callId) => _waiting.Find(callId);
 
-    public void Remove(PendingCall call) => _waiting.Remove(call.CallId);
+    public void Remove(PendingCall call)
+    {
+        _waiting.Remove(call.CallId);
+        HeaderBytes -= call.HeaderBytes;
+    }
 
     /// <summary>Copies the calls in the order of their numbers.</summary>
     public PendingCall[] ToOrderedArray() => _waiting.ToOrderedArray();

@@ -16,6 +16,9 @@ internal sealed class PendingCall : QueuedDeadline<PendingCall>
     /// <summary>The request, while it is held back until a connection is open; otherwise null.</summary>
     public RequestContent? Held { get; set; }
 
+    /// <summary>The size of the request's <see cref="CallHeaders"/> frame; 0 if it has none.</summary>
+    public int HeaderBytes { get; set; }
+
     /// <summary>When the request was given to the transport; <see cref="MonotonicTime.Never"/> if the peer cannot
     /// have run it.</summary>
     public MonotonicTime SentAt { get; set; }

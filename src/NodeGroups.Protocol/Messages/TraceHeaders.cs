@@ -21,8 +21,7 @@ internal sealed record TraceHeaders(string State, string Baggage)
 
     public int Entries => CountEntries(State) + CountEntries(Baggage);
 
-    /// <summary>Gets the number of entries that this node has received, and omitted for lack of memory. It is not
-    /// sent.</summary>
+    /// <summary>Gets the number of entries that this node has omitted for lack of memory. It is not sent.</summary>
     public int OmittedEntries { get; private init; }
 
     public static int CountEntries(string header) => header.Length == 0 ? 0 : header.AsSpan().Count(',') + 1;

@@ -197,6 +197,22 @@ internal sealed class BaggageTests
             }
         });
 
+    [Test]
+    public Task Large_baggage_should_fail_no_call_of_a_burst_that_fills_the_link() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        using OmittedEntries omitted = new();
+        INode[] nodes = await StartAsync(cluster, 2);
+        cluster.Hosts[0].UploadLimit = 125_000_000;
+        using Activity request = new Activity("request").AddBaggage("tenant", new string('x', 8_000)).Start();
+
+        string[] seen = await Task.WhenAll(Enumerable.Range(0, 20_000).Select(async _ =>
+            (await nodes[0].CallAsync(nodes[1].Address, Desk.Ask, ""))[..1]));
+
+        Assert.That(seen, Has.Length.EqualTo(20_000));
+        Assert.That(omitted.Count, Is.InRange(1, 19_500));
+        Assert.That(await nodes[0].CallAsync(nodes[1].Address, Desk.Ask, ""), Has.Length.GreaterThan(8_000));
+    });
+
     private static async Task<INode[]> StartAsync(TestCluster cluster, int count)
     {
         for (int i = 0; i < count; i++)

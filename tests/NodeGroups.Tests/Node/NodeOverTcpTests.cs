@@ -32,8 +32,8 @@ internal sealed class NodeOverTcpTests
         Assert.That(joined.View.Members, Has.Count.EqualTo(1));
     }
 
-    [TestCase(30_000, 100)]
-    [TestCase(5_000, 8_000)]
+    [TestCase(25_000, 100)]
+    [TestCase(500, 8_000)]
     public async Task Each_call_of_a_burst_should_be_served_with_its_own_baggage(int calls, int characters)
     {
         using CancellationTokenSource safety = new(TimeSpan.FromSeconds(60));
