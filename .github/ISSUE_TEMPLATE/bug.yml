@@ -22,7 +22,7 @@ body:
     attributes:
       label: Version of NodeGroups
       description: "`dotnet list package` shows it. If your instances have different versions, list all of them."
-      placeholder: 0.1.2848
+      placeholder: 0.1.3024
     validations:
       required: true
 

@@ -49,6 +49,7 @@ internal sealed class FormatTests
     [TestCase("0.1.2487", " 779d3db7513b1738 01a2ded40dcc0000", "[23]")]
     [TestCase("0.1.2562", " 6d0db4f746b83bf0 01a2e121050e0000", "[23]")]
     [TestCase("0.1.2848", " 3d83e16cc6306d72 01a2e7795a250000", "[23]")]
+    [TestCase("0.1.3024", " d74ab9ec922f05fa 01a2fab59a7c0000", "[23]")]
     public async Task Folder_of_a_release_should_open_whole_and_only_gain_lines(
         string release, string storedEra, string revision)
     {
