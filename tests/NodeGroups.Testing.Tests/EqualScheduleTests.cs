@@ -235,46 +235,27 @@ internal sealed class EqualScheduleTests
                 Task.WhenAll(Enumerable.Range(0, test.schedules).Select(i => fleet.ScheduleAsync(host, value: i)));
         });
 
+    /// <summary>Rolling upgrades keep such an entry in the ledger after its creator has left.</summary>
     [Test]
-    public Task Duplicates_of_old_nodes_should_end_with_the_upgrade([Values] ScheduleKind kind) =>
+    public Task Schedule_without_a_variant_should_keep_running([Values] ScheduleKind kind) =>
         TestCluster.RunAsync(1, kind, static async (cluster, kind) =>
         {
             Fleet fleet = await Fleet.StartAsync(cluster, kind, 2);
-            await fleet.ScheduleAsOldNodeAsync(new NodeId(1, 1), number: 1);
-            await fleet.ScheduleAsOldNodeAsync(new NodeId(1, 2), number: 1);
-            ScheduleId running = await fleet.ScheduleAsOldNodeAsync(fleet.Hosts[0].Node.Id, number: 1);
-            await fleet.WaitUntilAsync(40);
+            ScheduleData data = new(
+                new ScheduleId(new NodeId(1, 1), 1),
+                kind,
+                kind == ScheduleKind.Call ? s_recount.Name : s_beats.Name,
+                Seconds(Interval),
+                Seconds(Interval),
+                ScheduleOptions.Default.RunTimeout,
+                JsonSerializer.SerializeToElement(0));
+            LedgerEntry entry =
+                new() { Key = LedgerEntry.KeyOf(data.Id), Version = 100, Writer = data.Id.Creator, Schedule = data };
 
-            Schedule first = await fleet.ScheduleAsync(fleet.Hosts[1]);
-            await fleet.WaitUntilAsync(41);
-            Assert.That(
-                fleet.Hosts[1].Node.All.Schedules.Select(static one => one.Id), Is.EquivalentTo([running, first.Id]));
-            await fleet.RestartAsync(fleet.Hosts[0], kills: false);
-            Schedule second = await fleet.ScheduleAsync(fleet.Hosts[0]);
+            await fleet.Hosts[0].Node.All.CallAllAsync(LedgerMethods.Change, new LedgerChange(GroupName.All, [entry]));
 
             await fleet.WaitUntilAsync(250);
             fleet.AssertRuns(100, 200);
-            fleet.AssertListed([first, second]);
-        });
-
-    /// <summary>An old node does not state the delay with which it created a schedule.</summary>
-    [Test]
-    public Task Schedules_of_an_old_node_should_stay_until_each_has_a_successor() =>
-        TestCluster.RunAsync(1, static async cluster =>
-        {
-            Fleet fleet = await Fleet.StartAsync(cluster, ScheduleKind.Gossip, 2);
-            await fleet.ScheduleAsOldNodeAsync(new NodeId(1, 1), number: 1, delay: 10);
-            await fleet.ScheduleAsOldNodeAsync(new NodeId(1, 1), number: 2, delay: 60);
-            ScheduleId other = await fleet.ScheduleAsOldNodeAsync(new NodeId(1, 1), number: 3, value: 1);
-            IGroup all = fleet.Hosts[0].Node.All;
-
-            Schedule first = await fleet.ScheduleAsync(fleet.Hosts[0], delay: 10);
-            await fleet.WaitUntilAsync(40);
-            Assert.That(all.Schedules, Has.Count.EqualTo(4));
-
-            Schedule second = await fleet.ScheduleAsync(fleet.Hosts[0], delay: 60);
-            await fleet.WaitUntilAsync(80);
-            Assert.That(all.Schedules.Select(static one => one.Id), Is.EquivalentTo([first.Id, second.Id, other]));
         });
 
     /// <summary>Instances that record the runs of their schedules, in seconds since they all had started.</summary>
@@ -319,24 +300,6 @@ internal sealed class EqualScheduleTests
             return kind == ScheduleKind.Call
                 ? await host.Node.All.ScheduleAsync(Seconds(Interval), s_recount, value, options)
                 : await host.Node.All.ScheduleGossipAsync(Seconds(Interval), s_beats, value, options);
-        }
-
-        /// <summary>Sends the entry that a node of 0.1.2848 writes.</summary>
-        public async Task<ScheduleId> ScheduleAsOldNodeAsync(
-            NodeId creator, int number, int delay = Interval, int value = 0)
-        {
-            ScheduleData data = new(
-                new ScheduleId(creator, number),
-                kind,
-                kind == ScheduleKind.Call ? s_recount.Name : s_beats.Name,
-                Seconds(Interval),
-                Seconds(delay),
-                ScheduleOptions.Default.RunTimeout,
-                JsonSerializer.SerializeToElement(value));
-            LedgerEntry entry =
-                new() { Key = LedgerEntry.KeyOf(data.Id), Version = 100, Writer = creator, Schedule = data };
-            await Hosts[0].Node.All.CallAllAsync(LedgerMethods.Change, new LedgerChange(GroupName.All, [entry]));
-            return data.Id;
         }
 
         public async Task RestartAsync(TestHost host, bool kills)

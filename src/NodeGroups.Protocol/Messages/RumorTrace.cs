@@ -15,9 +15,4 @@ internal sealed record RumorTrace(GroupName Group, NodeId Origin, ulong Sequence
     public int Count { get; init; } = 1;
 
     public ulong Last => Sequence + (ulong)Count - 1;
-
-    /// <summary>Returns the message that must follow this one, or null. A node of 0.1.2848 skips a trace that has
-    /// headers, so it needs a copy without them.</summary>
-    public RumorTrace? WithoutHeaders() =>
-        Trace.HasHeaders ? this with { Trace = new PublishedTrace(Trace.Parent) } : null;
 }

@@ -5,7 +5,7 @@ namespace NodeGroups.Protocol;
 /// <summary>Names the flags by which a member's record says whether its application is starting or stopping, and in
 /// which groups it runs jobs.</summary>
 /// <remarks>A flag is a reserved name among the record's groups. Unlike a tag, it therefore arrives together with the
-/// membership, so no view has a member without its flags. Nodes of all releases forward it.</remarks>
+/// membership, so no view has a member without its flags.</remarks>
 internal static class MemberFlags
 {
     private const string Prefix = "nodegroups.flag.";
@@ -17,7 +17,7 @@ internal static class MemberFlags
     public static GroupName Stopping { get; } = new(Prefix + "stopping");
 
     /// <summary>Gets the flag of a record that has <see cref="JobsIn"/> for each group in which its node runs jobs.
-    /// Nodes of 0.1.2848 or older run jobs without any flag.</summary>
+    /// A record with too many groups has no flags.</summary>
     public static GroupName ListsJobs { get; } = new(Prefix + "jobs");
 
     /// <summary>Returns the flag of a node that runs a group's jobs. It contains a hash, because a group's name can

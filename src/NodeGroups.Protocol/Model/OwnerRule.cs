@@ -31,8 +31,8 @@ internal static class OwnerRule
     }
 
     /// <summary>The addresses of a defined group keep their keys even while their nodes are down. A member that does
-    /// not list its jobs may be of an older release, which gives keys to every member, so all others must do the same.
-    /// No jobs can run in a built-in group.</summary>
+    /// not list its jobs gives keys to every member, so all others must do the same. No jobs can run in a built-in
+    /// group.</summary>
     private static bool IgnoresFlags(GroupView view) => view.IsDefined
         || (!view.Group.IsReserved && !view.Members.All(static member => member.Has(MemberFlags.ListsJobs)));
 

@@ -14,8 +14,7 @@ internal sealed class AnnouncedTraces(RumorStore store)
 
     public void Add(RumorTrace trace)
     {
-        bool isCopy = _traces is [.., var latest] && latest.WithoutHeaders() == trace;
-        if (isCopy || !store.IsMissing(trace.Origin, trace.Last))
+        if (!store.IsMissing(trace.Origin, trace.Last))
         {
             return;
         }
@@ -28,7 +27,8 @@ internal sealed class AnnouncedTraces(RumorStore store)
         _traces.Add(trace);
     }
 
-    /// <summary>Returns the trace context of the first of some consecutive rumors.</summary>
+    /// <summary>Returns the trace context of the first of some consecutive rumors. Of several traces for one rumor, the
+    /// earliest counts.</summary>
     /// <param name="origin">Their origin.</param>
     /// <param name="first">The number of the first one.</param>
     /// <param name="count">Their number. It is reduced to the leading rumors that share one trace, or have

@@ -147,12 +147,7 @@ internal sealed class Outbox(int limit, IEffects effects)
 
         if (entry is { Trace: { } trace, Message: RumorMessage first })
         {
-            RumorTrace message = new(first.Group, first.Origin, entry.Sequence, trace) { Count = entry.Count };
-            Send(entry, message);
-            if (message.WithoutHeaders() is { } copy)
-            {
-                Send(entry, copy);
-            }
+            Send(entry, new RumorTrace(first.Group, first.Origin, entry.Sequence, trace) { Count = entry.Count });
         }
     }
 

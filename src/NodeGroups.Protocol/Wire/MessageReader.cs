@@ -35,7 +35,7 @@ internal static class MessageReader
             StreamMessageFormat.Read(ref reader, tag),
         MessageTag.LostMembers => ReadLost(ref reader),
         MessageTag.ClusterSample => ClusterSampleFormat.Read(ref reader),
-        MessageTag.JoinQueued => reader.TryReadBoolean(out bool isReply) ? new JoinQueued(isReply) : null,
+        MessageTag.JoinQueued => reader.TryReadBoolean(out _) ? new JoinQueued() : null,
         MessageTag.TableHash => reader.TryReadWord(out ulong hash)
             && reader.TryReadVarint(int.MaxValue, out ulong members) ? new TableHash(hash, (int)members) : null,
         _ => ReadMembership(ref reader, tag),

@@ -6,7 +6,7 @@ namespace NodeGroups.Protocol.Tests.Groups;
 internal sealed class MemberFlagsTests
 {
     private static readonly GroupName s_mail = "mail";
-    private static readonly GroupName[] s_old = [s_mail];
+    private static readonly GroupName[] s_unflagged = [s_mail];
     private static readonly GroupName[] s_idle = [s_mail, MemberFlags.ListsJobs];
     private static readonly GroupName[] s_worker = [.. s_idle, MemberFlags.JobsIn(s_mail)];
     private static readonly GroupName[] s_starting = [.. s_idle, MemberFlags.Starting];
@@ -33,8 +33,8 @@ internal sealed class MemberFlagsTests
     }
 
     [Test]
-    public void All_members_should_own_keys_while_one_runs_an_older_release() =>
-        Assert.That(FindOwners(s_idle, s_worker, s_starting, s_old), Is.EqualTo([0, 1, 2, 3]));
+    public void All_members_should_own_keys_while_one_has_no_flags() =>
+        Assert.That(FindOwners(s_idle, s_worker, s_starting, s_unflagged), Is.EqualTo([0, 1, 2, 3]));
 
     [Test]
     public void Record_should_hide_its_flags_and_keep_them_in_copies()

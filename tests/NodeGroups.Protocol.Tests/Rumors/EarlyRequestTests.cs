@@ -6,7 +6,7 @@ namespace NodeGroups.Tests.Gossip;
 internal sealed class EarlyRequestTests
 {
     private static readonly GroupGossipOptions s_push = new(GossipStrategies.Push(), Fanout.Constant(3));
-    private static readonly ReceiptRequest s_request = new("g", After: 0, Last: 0, Confirmed: 0);
+    private static readonly ReceiptRequest s_request = new("g", After: 1, Last: 1, Confirmed: 0);
 
     [TestCase(0.5, ExpectedResult = 1)]
     [TestCase(2, ExpectedResult = 0)]

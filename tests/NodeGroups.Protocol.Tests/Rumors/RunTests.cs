@@ -87,7 +87,6 @@ public sealed class RunTests
     {
         GossipProbe probe = new(0, runBytes: 4096);
         probe.SetView(new GroupGossipOptions(GossipStrategies.Push(), Fanout.Constant(3)), 0, 1, 2, 3);
-        probe.Receive(3, new ReceiptRequest("g", 0, 0, 0));
         RumorAge[] ages = [.. Enumerable.Range(1, 10).Select(i => new RumorAge((ulong)i, TimeSpan.FromSeconds(20 - i)))];
         probe.Receive(2, new GossipAges("g", GossipProbe.IdOf(1), ages));
         probe.Sent.Clear();

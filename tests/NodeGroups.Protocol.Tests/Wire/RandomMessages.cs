@@ -18,7 +18,7 @@ internal sealed class RandomMessages(ulong seed)
         yield return new Nack((uint)Number(), Flip(), Members());
         yield return new MemberUpdates(Members());
         yield return new Sync(Flip(), Flip(), Members());
-        yield return new JoinQueued(Flip());
+        yield return new JoinQueued();
         yield return new TableHash(Number(), Below(65_536));
         yield return new ClusterSample(Many(9, Id), Many(9, () => new NodeAddress("seed-" + Below(9), Below(65_536))));
         yield return new LostMembers(Many(9, () => new LostMember(

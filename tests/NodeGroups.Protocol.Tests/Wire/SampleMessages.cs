@@ -50,7 +50,7 @@ internal static class SampleMessages
         yield return new RumorTrace("orders", new NodeId(3, 4), 5, new("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"));
         yield return new TableHash(0x0102030405060708, 1000);
         yield return new ClusterSample([member.Id, Other], [member.Address, bare.Address]);
-        yield return new JoinQueued(true);
+        yield return new JoinQueued();
         yield return new RumorTrace("orders", new NodeId(3, 4), 5, new("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-00")) { Count = 3 };
         TraceHeaders headers = new("vendor=1", "tenant=a%20b, plan=gold");
         yield return new RumorTrace("orders", Other, 5, new("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", headers));

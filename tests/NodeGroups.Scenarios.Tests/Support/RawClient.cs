@@ -51,7 +51,7 @@ internal sealed class RawClient : IDisposable
             0, 0, 0, // no authentication
             0, 0, // no extensions
         ];
-        return [.. "NGRP"u8, 1, 1, 1, 0, (byte)body.Length, 0, .. body];
+        return [.. "NGRP"u8, 1, 2, 2, 0, (byte)body.Length, 0, .. body];
     }
 
     /// <summary>A call as a frame to any node at the address. Its texts may be invalid.</summary>

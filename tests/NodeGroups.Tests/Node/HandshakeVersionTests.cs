@@ -17,10 +17,10 @@ internal sealed class HandshakeVersionTests
         SeedsFolder,
     }
 
-    [TestCase(1, 1, ExpectedResult = "Accept 1..2")]
-    [TestCase(2, 3, ExpectedResult = "Accept 1..2")]
-    [TestCase(3, 3, ExpectedResult = "Reject 1..2")]
-    [TestCase(0, 0, ExpectedResult = "Reject 1..2")]
+    [TestCase(1, 2, ExpectedResult = "Accept 2..2")]
+    [TestCase(2, 3, ExpectedResult = "Accept 2..2")]
+    [TestCase(3, 3, ExpectedResult = "Reject 2..2")]
+    [TestCase(1, 1, ExpectedResult = "Reject 2..2")]
     public async Task<string> Node_should_accept_only_a_range_that_overlaps_its_own(byte oldest, byte newest)
     {
         await using TestNode node = await TestNode.OpenAsync(TcpTransportFactory.Instance, 1);

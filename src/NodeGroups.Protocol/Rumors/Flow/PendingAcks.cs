@@ -28,7 +28,7 @@ internal sealed class PendingAcks
     /// <summary>Whether the origin's first request has left out earlier rumors.</summary>
     private bool _hasJoinedRunningStream;
 
-    /// <summary>Gets the time of the latest request; null if the origin has only sent an empty request.</summary>
+    /// <summary>Gets the time of the latest request; null before the first.</summary>
     public MonotonicTime? RequestedAt { get; private set; }
 
     public void Add(ReceiptRequest request, MonotonicTime now)
@@ -82,7 +82,7 @@ internal sealed class PendingAcks
             isDue = true;
         }
 
-        // A node of handshake version 1 takes 0 for the reply to its empty request, and would send another request.
+        // Sequence numbers start at 1, so 0 would acknowledge nothing.
         if (!isDue || acked == 0)
         {
             return null;

@@ -14,22 +14,12 @@ namespace NodeGroups;
 internal sealed class EqualSchedules(NodeContext context, IGroup group, GroupLedger ledger, ScheduleHost host)
 {
     /// <summary>The writer of a dropped entry's tombstone, which has the entry's own version. It thus wins against the
-    /// entry, but not against a later change, and nodes up to 0.1.2848 forward it intact.</summary>
+    /// entry, but not against a later change.</summary>
     private static readonly NodeId s_dropWriter = new(ulong.MaxValue, ulong.MaxValue);
 
     /// <summary>Returns the time until the next run that a new schedule will take over, if there is one.</summary>
-    public TimeSpan? FindNextRun(ScheduleData schedule, MonotonicTime now)
-    {
-        LedgerEntry? model = FindEntries(schedule).FirstOrDefault();
-
-        // The delay of an old node's schedule is unknown, so a delay that the application has chosen prevails.
-        if (model is null && schedule.Delay == schedule.Interval)
-        {
-            model = FindOldEntries().FirstOrDefault(entry => entry.Schedule!.IsSameAs(schedule));
-        }
-
-        return model is null ? null : ledger.Export(model, now).Schedule!.Delay;
-    }
+    public TimeSpan? FindNextRun(ScheduleData schedule, MonotonicTime now) =>
+        FindEntries(schedule) is [var first, ..] ? ledger.Export(first, now).Schedule!.Delay : null;
 
     /// <summary>Returns whether a schedule can be adopted from gossip, whose delay may be outdated.</summary>
     /// <remarks>A scheduled call that does not run here yet is adopted nevertheless. Every member must run it, and a
@@ -71,26 +61,16 @@ internal sealed class EqualSchedules(NodeContext context, IGroup group, GroupLed
     /// responsible.</summary>
     public List<LedgerEntry> FindDrops()
     {
-        RunningSchedule[] shared = [.. host.Distinct.Where(static running => running.Ids[0].Variant != 0)];
-        LedgerEntry[] old = [.. FindOldEntries()];
-        List<LedgerEntry> obsolete = [];
-        foreach (RunningSchedule running in shared)
+        List<LedgerEntry> drops = [];
+        foreach (RunningSchedule running in host.Distinct.Where(static one => one.Ids.Count > 1 && one.IsResponsible()))
         {
-            if ((running.Ids.Count == 1 && old.Length == 0) || !running.IsResponsible())
-            {
-                continue;
-            }
-
             LedgerEntry[] equal = GetEntries(running);
-            obsolete.AddRange(equal.Where(entry => HasDeparted(entry.Schedule!.Id.Creator) && !IsNewest(entry, equal)));
-            obsolete.AddRange(FindReplaced(old, equal[0].Schedule!, shared));
+            drops.AddRange(equal
+                .Where(entry => HasDeparted(entry.Schedule!.Id.Creator) && !IsNewest(entry, equal))
+                .Select(static entry => entry with { Schedule = null, Writer = s_dropWriter }));
         }
 
-        return
-        [
-            .. obsolete.DistinctBy(static entry => entry.Key)
-                .Select(static entry => entry with { Schedule = null, Writer = s_dropWriter }),
-        ];
+        return drops;
     }
 
     /// <summary>Returns a newer entry that undoes a drop of this node's own schedule; null for other entries.</summary>
@@ -121,19 +101,4 @@ internal sealed class EqualSchedules(NodeContext context, IGroup group, GroupLed
 
     private LedgerEntry[] GetEntries(RunningSchedule running) =>
         [.. running.Ids.Select(id => ledger.Find(LedgerEntry.KeyOf(id))!)];
-
-    /// <summary>Finds the schedules that nodes up to 0.1.2848 have created without a key.</summary>
-    private IEnumerable<LedgerEntry> FindOldEntries() =>
-        ledger.Entries.Where(static entry => entry.Schedule is { Id: { Variant: 0, Number: > 0 } });
-
-    /// <summary>Finds the schedules of departed old nodes that do the same as a new one. An old node's delays are
-    /// unknown, so its schedules stay until there is a successor for each of them.</summary>
-    private IEnumerable<LedgerEntry> FindReplaced(LedgerEntry[] old, ScheduleData schedule, RunningSchedule[] shared) =>
-        old.Where(entry => entry.Schedule!.IsSameAs(schedule))
-            .GroupBy(static entry => entry.Schedule!.Id.Creator)
-            .Where(created => HasDeparted(created.Key) && created.Count() <= CountVariants(schedule, shared))
-            .SelectMany(static created => created);
-
-    private int CountVariants(ScheduleData schedule, RunningSchedule[] shared) =>
-        shared.Count(running => ledger.Find(LedgerEntry.KeyOf(running.Ids[0]))!.Schedule!.IsSameAs(schedule));
 }

@@ -108,7 +108,7 @@ internal sealed class ChildSession(Stream input, Stream output, NodeHostOptions 
     private ChildStart ReadStart(string? line)
     {
         ChildStart? start = line is null ? null : ChildStartFormat.Instance.FromLine(line);
-        if (start is { Version: > 0 and <= ChildStart.CurrentVersion })
+        if (start is { Version: ChildStart.CurrentVersion })
         {
             return start;
         }

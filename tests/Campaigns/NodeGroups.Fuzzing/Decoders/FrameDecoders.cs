@@ -57,7 +57,7 @@ internal static class FrameDecoders
             new NodeId(3, (ulong)i), $"n{i}", new NodeAddress($"n{i}", i), MemberStatus.Alive, 1, []))]);
         yield return new Sync(true, false, [.. Enumerable.Range(1, 4).Select(i => new Member(
             new NodeId(3, (ulong)i), "", new NodeAddress($"fe80::{i}", i), MemberStatus.Alive, 1, groups))]);
-        yield return new JoinQueued(false);
+        yield return new JoinQueued();
         yield return new TableHash(1, 1000);
         yield return new ClusterSample([new NodeId(1, 2)], [new NodeAddress("seed", 7400)]);
         yield return new LostMembers([.. Enumerable.Range(1, ProtocolLimits.LostMembersPerMessage)

@@ -11,7 +11,7 @@ internal static class HandshakeDecoders
 {
     private static readonly Type[] s_handled = [typeof(HandshakeException), typeof(IOException)];
 
-    private static readonly HandshakeMessage s_hello = new(HandshakeKind.Hello, 1, 1)
+    private static readonly HandshakeMessage s_hello = new(HandshakeKind.Hello, 2, 2)
     {
         ClusterId = "default",
         NodeId = new NodeId(3, 4),

@@ -30,7 +30,7 @@ internal sealed class Strangers
 
     /// <summary>The first bytes of a greeting, and those of a TLS handshake that has 512.</summary>
     private static readonly byte[][] s_openings =
-        [[], [.. "NGRP"u8, 1, 1, 1, 0, 200, 0], [0x16, 3, 1, 2, 0, 1, 0, 1, 0xFC, 3, 3, .. new byte[200]]];
+        [[], [.. "NGRP"u8, 1, 2, 2, 0, 200, 0], [0x16, 3, 1, 2, 0, 1, 0, 1, 0xFC, 3, 3, .. new byte[200]]];
 
     private readonly IPEndPoint _target;
     private readonly CancellationToken _end;

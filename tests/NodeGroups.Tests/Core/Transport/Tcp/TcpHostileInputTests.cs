@@ -193,7 +193,7 @@ public sealed class TcpHostileInputTests
                 hello[..(1 + (round * hello.Length / 11))],
                 [.. hello[..10], .. noise[..hello.Length]],
                 wrong,
-                [.. "NGRP"u8, 2, 1, 1, 0, 0, 0],
+                [.. "NGRP"u8, 2, 2, 2, 0, 0, 0],
                 TestNode.Frame(1),
             ];
             foreach (byte[] kind in kinds)

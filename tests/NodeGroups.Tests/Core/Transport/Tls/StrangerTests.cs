@@ -39,9 +39,9 @@ internal sealed class StrangerTests
         Assert.That(node.Counters.FailedFor(TransportFailureReason.NotTrusted), Is.EqualTo(1));
     }
 
-    /// <summary>It can only read a refusal whose range includes 1, with at most 512 bytes of ASCII.</summary>
+    /// <summary>It can only read a refusal with at most 512 bytes of ASCII.</summary>
     [Test]
-    public async Task Node_of_version_1_should_be_refused_in_a_form_that_it_can_read()
+    public async Task Node_without_a_key_should_be_refused_in_a_form_that_it_can_read()
     {
         using ExpectedLine line = new("the peer has no cluster key, but this cluster requires one.");
         await using TestNode node = await OpenAsync(line.Loggers);
@@ -49,11 +49,11 @@ internal sealed class StrangerTests
         byte[] body =
             [4, .. "test"u8, .. Enumerable.Repeat((byte)7, 16), 9, .. "127.0.0.1"u8, 0xE8, 0x1C, 0, 0, 0, 0, 0];
 
-        await peer.SendAsync([.. "NGRP"u8, 1, 1, 1, 0, (byte)body.Length, 0, .. body]);
+        await peer.SendAsync([.. "NGRP"u8, 1, 2, 2, 0, (byte)body.Length, 0, .. body]);
 
         byte[] header = await peer.ReadAsync(10);
         byte[] answer = await peer.ReadAsync(header[8] | (header[9] << 8));
-        Assert.That(header[..8], Is.EqualTo([.. "NGRP"u8, 3, 1, 2, 0]));
+        Assert.That(header[..8], Is.EqualTo([.. "NGRP"u8, 3, 2, 2, 0]));
         Assert.That(answer, Has.Length.AtMost(4 + 512).And.Length.EqualTo(4 + (answer[2] | (answer[3] << 8))));
         Assert.That(
             Encoding.ASCII.GetString(answer[4..]),
