@@ -188,6 +188,39 @@ internal sealed class RoutedRequestTests
         });
 
     [Test]
+    public Task Stream_should_end_on_both_sides_of_a_broken_link() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartFarmAsync(3);
+        await hosts[0].HoldAsync("jobs/1");
+        Task<string> streaming = hosts[1].GetAsync("/jobs/1/events");
+        await cluster.DelayAsync(Seconds(60));
+        Assert.That(streaming.IsCompleted, Is.False);
+
+        cluster.Cut(hosts[0], hosts[1]);
+
+        await cluster.UntilAsync(() => streaming.IsFaulted && hosts[0].Get<RoutedApp>().Running == 0, Seconds(18));
+    });
+
+    [Test]
+    public Task Idle_stream_should_survive_a_link_that_breaks_briefly_and_often() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] hosts = await cluster.StartFarmAsync(3);
+            await hosts[0].HoldAsync("jobs/1");
+            Task<string> streaming = hosts[1].GetAsync("/jobs/1/events");
+
+            for (int cut = 0; cut < 10; cut++)
+            {
+                await cluster.DelayAsync(Seconds(10.7));
+                cluster.Cut(hosts[0], hosts[1]);
+                await cluster.DelayAsync(Seconds(5));
+                cluster.Heal();
+            }
+
+            Assert.That((streaming.IsCompleted, hosts[0].Get<RoutedApp>().Running), Is.EqualTo((false, 1)));
+        });
+
+    [Test]
     public Task Streams_should_end_on_both_sides_of_a_long_partition_and_work_afterwards() =>
         TestCluster.RunAsync(1, static async cluster =>
         {

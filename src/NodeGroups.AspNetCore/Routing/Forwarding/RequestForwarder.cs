@@ -7,8 +7,7 @@ namespace NodeGroups.Routing;
 /// <summary>Sends a request to another instance, and waits until its response starts. Thread-safe.</summary>
 /// <remarks>That happens during routing. After a refusal, the request can therefore still run on this instance, without
 /// passing the middleware before routing twice.</remarks>
-internal sealed class RequestForwarder(
-    HopChannel channel, TimeProvider time, RoutingDiagnostics diagnostics, CancellationToken stopping)
+internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics diagnostics, CancellationToken stopping)
 {
     /// <param name="http">The request.</param>
     /// <param name="route">Gets the running request, or the status of its failure.</param>
@@ -42,7 +41,7 @@ internal sealed class RequestForwarder(
             outgoing.CutAtShutdown();
         }
 
-        FrameKind reply = await outgoing.WaitForReplyAsync(time).ConfigureAwait(false);
+        FrameKind reply = await outgoing.WaitForReplyAsync().ConfigureAwait(false);
         if (reply is FrameKind.Head or FrameKind.Upgrade)
         {
             return true;

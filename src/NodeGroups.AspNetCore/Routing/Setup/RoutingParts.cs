@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Routing;
 
@@ -17,15 +18,15 @@ internal sealed class RoutingParts
         Limits = services.GetService<RoutingLimits>() ?? RoutingLimits.CreateDefault();
         CancellationToken stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         Budget = new StreamBudget(Limits.StreamBytes);
-        Hops = new HopChannel(Budget, Time);
         Holders = new Holders(Node, Time, stopping);
         Diagnostics = new RoutingDiagnostics(services, Node, Time, stopping);
+        Hops = new HopChannel(Budget, Time, new LoopGuard(Time, Diagnostics.OnLoopFailed));
         Diagnostics.Observe(() => Holders.Protocol?.HeldCount, () => Budget.Used);
 
         // A host without a web server has no factory, and gets no requests.
         IHttpContextFactory contexts = services.GetService<IHttpContextFactory>() ?? new DefaultHttpContextFactory(services);
         Incoming = new IncomingRequestRunner(contexts, Diagnostics);
-        RequestForwarder forwarder = new(Hops, Time, Diagnostics, stopping);
+        RequestForwarder forwarder = new(Hops, Diagnostics, stopping);
         Router = new RequestRouter(Node, Holders, forwarder, Time, Diagnostics, stopping);
     }
 

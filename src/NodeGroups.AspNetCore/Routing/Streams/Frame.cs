@@ -25,7 +25,8 @@ internal enum FrameKind : byte
     Closing = 7,
     ClosingSeen = 8,
 
-    /// <summary>Requests a <see cref="Running"/> for a stream that has no response yet.</summary>
+    /// <summary>Requests a <see cref="Running"/> on a link that has streams, but is idle. It has the number of
+    /// one of those streams.</summary>
     Query = 9,
     Running = 10,
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using NodeGroups.Channels;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Routing;
 
@@ -7,7 +8,8 @@ namespace NodeGroups.Routing;
 /// Thread-safe.</summary>
 /// <param name="budget">The memory for streams.</param>
 /// <param name="time">The clock.</param>
-internal sealed class HopChannel(StreamBudget budget, TimeProvider time) : IChannelReceiver
+/// <param name="loops">Supervises the loop that watches the links.</param>
+internal sealed class HopChannel(StreamBudget budget, TimeProvider time, LoopGuard loops) : IChannelReceiver
 {
     /// <summary>Clients can abandon requests faster than a slow link takes their heads. So no request is added to a
     /// backlog of this share of the memory.</summary>
@@ -34,6 +36,7 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time) : IChan
     {
         _onRequest = onRequest;
         _opened.SetResult(await node.OpenChannelAsync(name, this, cancellationToken).ConfigureAwait(false));
+        _ = loops.RunAsync("watching the links to other instances", WatchLinksAsync, CancellationToken.None);
     }
 
     /// <summary>Waits until no instance forwards any more, and all streams have ended. Then closes the channel.</summary>
@@ -103,6 +106,7 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time) : IChan
     public void OnMessage(Member sender, ReadOnlyMemory<byte> message)
     {
         HopLink link = GetLink(sender);
+        link.OnReceived();
         for (ReadOnlySpan<byte> rest = message.Span; !rest.IsEmpty;)
         {
             ReadOnlySpan<byte> data = FrameSender.Read(ref rest, out FrameKind kind, out long number);
@@ -138,6 +142,22 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time) : IChan
     }
 
     public void OnRecipientLost(Member recipient, bool hasFailed) => OnMemberLost(recipient);
+
+    private async Task WatchLinksAsync()
+    {
+        while (Channel is { IsClosed: false })
+        {
+            await Task.Delay(HopLink.TickInterval, time).ConfigureAwait(false);
+            foreach (HopLink link in _links.Values)
+            {
+                link.Tick();
+                if (link.IsSilent)
+                {
+                    Break(link);
+                }
+            }
+        }
+    }
 
     private bool IsIdle() => budget.Used == 0 && _links.Values.All(static link => link.Sender.PendingBytes == 0);
 

@@ -13,10 +13,15 @@ internal sealed class HopLink
     /// wait behind all downloads.</summary>
     private const int LargeFramesInFlight = 8;
 
+    /// <summary>The other instance has 15 seconds to send anything. Counting ticks instead of time excuses a pause of
+    /// this process, which costs only one tick.</summary>
+    private const int SilentTicksLimit = 6;
+
     private readonly Lock _lock = new();
     private readonly Dictionary<long, HopStream> _streams = [];
     private readonly SemaphoreSlim _slots = new(LargeFramesInFlight);
     private readonly TaskCompletionSource _closingSeen = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private int _silentTicks;
     private bool _isPeerClosing;
     private bool _isBroken;
 
@@ -26,12 +31,18 @@ internal sealed class HopLink
         Sender = new FrameSender(message => send(peer, message), () => onFailed(this));
     }
 
+    public static TimeSpan TickInterval { get; } = TimeSpan.FromSeconds(2.5);
+
     public Member Peer { get; }
 
     public FrameSender Sender { get; }
 
     /// <summary>Gets whether the other instance accepts no further streams.</summary>
     public bool IsPeerClosing => Volatile.Read(ref _isPeerClosing);
+
+    /// <summary>Gets whether the other instance has sent nothing for too long. An instance behind a broken link stays a
+    /// member, so nothing else ends its streams.</summary>
+    public bool IsSilent => Volatile.Read(ref _silentTicks) > SilentTicksLimit;
 
     /// <summary>Opens a stream for a request of this instance.</summary>
     /// <returns>Null if the other instance is shutting down or lost.</returns>
@@ -80,6 +91,24 @@ internal sealed class HopLink
         return _closingSeen.Task;
     }
 
+    public void OnReceived() => Volatile.Write(ref _silentTicks, 0);
+
+    /// <summary>Counts a tick without a message, and requests a reply if the link has streams but is idle.</summary>
+    public void Tick()
+    {
+        lock (_lock)
+        {
+            if (_streams.Count == 0)
+            {
+                Volatile.Write(ref _silentTicks, 0);
+            }
+            else if (Interlocked.Increment(ref _silentTicks) > 1)
+            {
+                _streams.Values.First().Post(FrameKind.Query);
+            }
+        }
+    }
+
     /// <summary>Handles a frame that opens no stream.</summary>
     public void OnFrame(FrameKind kind, long number, ReadOnlySpan<byte> data)
     {
@@ -88,6 +117,11 @@ internal sealed class HopLink
             // The acknowledgement can be for a frame of an earlier link.
             case FrameKind.Received when _slots.CurrentCount < LargeFramesInFlight:
                 _slots.Release();
+                break;
+            case FrameKind.Query:
+                Sender.Post(FrameKind.Running, number, []);
+                break;
+            case FrameKind.Running:
                 break;
             case FrameKind.Closing:
                 OnPeerClosing();
