@@ -22,6 +22,7 @@ internal sealed class Arrival
         (RemoteAddress, RemotePort) = (connection?.RemoteIpAddress, connection?.RemotePort ?? 0);
         ResponseBody = http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
         Tls = http.Features.Get<ITlsConnectionFeature>();
+        Aborted = http.RequestAborted;
     }
 
     public string Method { get; }
@@ -45,4 +46,7 @@ internal sealed class Arrival
     public int RemotePort { get; }
 
     public ITlsConnectionFeature? Tls { get; }
+
+    /// <summary>Gets the server's token. Middleware adds timeouts to it, which only the holder may enforce.</summary>
+    public CancellationToken Aborted { get; }
 }

@@ -49,7 +49,7 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
 
         route.Outgoing = null;
         await outgoing.DisposeAsync().ConfigureAwait(false);
-        return OnNoResponse(http, route, outgoing, reply);
+        return OnNoResponse(route, outgoing, reply);
     }
 
     /// <returns>Why a request cannot be forwarded; null if it can.</returns>
@@ -73,7 +73,7 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
             : null;
     }
 
-    private bool OnNoResponse(HttpContext http, RequestRoute route, OutgoingRequest outgoing, FrameKind reply)
+    private bool OnNoResponse(RequestRoute route, OutgoingRequest outgoing, FrameKind reply)
     {
         switch (reply)
         {
@@ -86,7 +86,7 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
             case FrameKind.Busy:
                 return FailAsFull(route);
             default:
-                diagnostics.OnEnded(http, outgoing.Holder, isComplete: false, outgoing.IsAbortedByApplication);
+                diagnostics.OnEnded(outgoing.Holder, isComplete: false, outgoing.IsCancelled);
                 route.FailureStatus = StatusCodes.Status502BadGateway;
                 return true;
         }

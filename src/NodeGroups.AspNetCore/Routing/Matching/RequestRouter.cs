@@ -77,7 +77,7 @@ internal sealed class RequestRouter(
         {
             diagnostics.OnUnavailable(exception.Message);
         }
-        catch (OperationCanceledException) when (http.RequestAborted.IsCancellationRequested)
+        catch (OperationCanceledException) when (route.Arrival!.Aborted.IsCancellationRequested)
         {
             // The client is gone.
         }
@@ -90,6 +90,7 @@ internal sealed class RequestRouter(
     private async ValueTask<bool> FindHolderAsync(HttpContext http, RequestRoute route, KeyHash key)
     {
         long started = time.GetTimestamp();
+        CancellationToken aborted = route.Arrival!.Aborted;
         if (_cache.Find(key) is { IsNone: false } cached && await TryForwardAsync(cached).ConfigureAwait(false))
         {
             return false;
@@ -97,7 +98,7 @@ internal sealed class RequestRouter(
 
         for (int attempt = 0; time.GetElapsedTime(started) < Holders.Timeout; attempt++)
         {
-            KeyLocation location = await holders.LocateAsync(key, isRequest: true, started, http.RequestAborted)
+            KeyLocation location = await holders.LocateAsync(key, isRequest: true, started, aborted)
                 .ConfigureAwait(false);
             if (location.Pin is { } pin)
             {
@@ -114,7 +115,7 @@ internal sealed class RequestRouter(
             // The first refusals usually mean that the holder has just released the key.
             if (attempt >= ImmediateRetries)
             {
-                await Task.Delay(Holders.RetryDelay, time, http.RequestAborted).ConfigureAwait(false);
+                await Task.Delay(Holders.RetryDelay, time, aborted).ConfigureAwait(false);
             }
         }
 
