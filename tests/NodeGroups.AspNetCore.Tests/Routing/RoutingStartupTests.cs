@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -64,6 +65,43 @@ internal sealed class RoutingStartupTests
             Throws.InvalidOperationException.With.Message.Contains("AddNodeGroupsRouting()"));
     }
 
+    /// <remarks>.NET 11 adds authentication after routing.</remarks>
+    [TestCase("scheme routing authorization hub", true)]
+    [TestCase("scheme routing authorization key", true)]
+    [TestCase("scheme routing hub", true)]
+    [TestCase("scheme routing authentication authorization hub", false)]
+    [TestCase("scheme authentication routing authorization hub", false)]
+    [TestCase("scheme filter routing authentication authorization hub", false)]
+    [TestCase("scheme authorization hub", false)]
+    [TestCase("scheme hub", false)]
+    [TestCase("scheme routing authorization", false)]
+    [TestCase("routing authorization hub", false)]
+    public async Task Startup_should_fail_only_if_the_framework_authenticates_before_routing(string lines, bool fails)
+    {
+        WebApplicationBuilder builder = CreateBuilder([]);
+        builder.Services.AddNodeGroups(static options => options.TransportFactory = new InMemoryNetwork());
+        RoutedApp.AddServices(builder.Services.AddAuthorization().AddAuthentication().Services);
+        _ = lines.Contains("scheme", StringComparison.Ordinal) ? builder.Services.AddAuthentication().AddCookie() : null;
+        _ = lines.Contains("filter", StringComparison.Ordinal) ? builder.Services.AddTransient<IStartupFilter, AuthenticationFilter>() : null;
+        await using WebApplication web = builder.Build();
+        web.MapGet("/", static () => "");
+        Array.ForEach(lines.Split(' '), line => _ = line switch
+        {
+            "routing" => web.UseRouting(),
+            "authentication" => web.UseAuthentication(),
+            "authorization" => web.UseAuthorization(),
+            "hub" => web.MapHub<RoutedApp.NameHub>("/hub"),
+            "key" => web.MapGet("/job", static () => "").RouteToHolder("job"),
+            _ => (object)web,
+        });
+
+        await Assert.ThatAsync(
+            () => web.StartAsync(),
+            fails && Environment.Version.Major == 10
+                ? Throws.InvalidOperationException.With.Message.Contains("app.UseAuthentication();")
+                : Throws.Nothing);
+    }
+
     private static Grpc.Core.Method<string, string> CreateGrpcMethod() => new(
         Grpc.Core.MethodType.Unary, "shop.Orders", "Get", Grpc.Core.Marshallers.StringMarshaller, Grpc.Core.Marshallers.StringMarshaller);
 
@@ -84,5 +122,11 @@ internal sealed class RoutingStartupTests
         map(web);
 
         await Assert.ThatAsync(() => web.StartAsync(), Throws.InvalidOperationException.With.Message.Contains(expected));
+    }
+
+    private sealed class AuthenticationFilter : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) =>
+            application => next(application.UseAuthentication());
     }
 }
