@@ -9,6 +9,9 @@ namespace NodeGroups.Routing;
 /// passing the middleware before routing twice.</remarks>
 internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics diagnostics, CancellationToken stopping)
 {
+    /// <inheritdoc cref="HopChannel.CanReach"/>
+    public bool CanReach(NodeId instance) => channel.CanReach(instance);
+
     /// <param name="http">The request.</param>
     /// <param name="route">Gets the running request, or the status of its failure.</param>
     /// <param name="holder">The other instance.</param>

@@ -32,12 +32,22 @@ internal sealed class RequestRouter(
         return false;
     }
 
+    /// <returns>The instance that a token or a cookie names; none for a new connection that can start anywhere.</returns>
+    private NodeId FindInstance(HttpRequest request, Endpoint endpoint, bool hasToken)
+    {
+        if (hasToken)
+        {
+            return HubRoutes.FindInstanceOfToken(request);
+        }
+
+        IEnumerable<NodeId> named = HubRoutes.IsForCircuits(endpoint) ? CircuitCookies.Read(request) : [];
+        return named.FirstOrDefault(instance => instance == node.Id || forwarder.CanReach(instance), NodeId.None);
+    }
+
     private async ValueTask<bool> RouteHubAsync(HttpContext http, RequestRoute route, Endpoint endpoint)
     {
-        bool hasToken = HubRoutes.IsHub(endpoint) && !HubRoutes.IsNegotiation(endpoint) && HubRoutes.HasToken(http.Request);
-        NodeId instance = hasToken ? HubRoutes.FindInstanceOfToken(http.Request)
-            : HubRoutes.IsForCircuits(endpoint) ? HubRoutes.FindInstanceOfCircuits(http.Request)
-            : NodeId.None;
+        bool hasToken = HubRoutes.HasToken(http.Request, endpoint);
+        NodeId instance = FindInstance(http.Request, endpoint, hasToken);
         if (instance == node.Id && hasToken)
         {
             HubRoutes.RemoveInstanceFromToken(http.Request, instance);
