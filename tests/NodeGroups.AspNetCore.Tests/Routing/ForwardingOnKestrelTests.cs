@@ -83,9 +83,10 @@ internal sealed class ForwardingOnKestrelTests
         await using KestrelPair pair = await KestrelPair.StartAsync(
             static web => RoutedApp.Map(web).MapGet("/abort", static (HttpContext http) => http.Abort()));
 
-        using HttpResponseMessage response = await pair.Client.GetAsync(KestrelPair.UrlOf(pair.Entry, "/jobs/1/abort"));
+        await Assert.ThatAsync(
+            () => pair.Client.GetAsync(KestrelPair.UrlOf(pair.Entry, "/jobs/1/abort")),
+                Throws.TypeOf<HttpRequestException>());
 
-        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.BadGateway));
         Assert.That(pair.Entry.Services.GetFakeLogCollector().GetSnapshot().Select(static entry => entry.Id.Id), Has.No.Member(1850));
     }
 

@@ -52,7 +52,7 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
 
         route.Outgoing = null;
         await outgoing.DisposeAsync().ConfigureAwait(false);
-        return OnNoResponse(route, outgoing, reply);
+        return OnNoResponse(http, route, outgoing, reply);
     }
 
     /// <returns>Why a request cannot be forwarded; null if it can.</returns>
@@ -76,7 +76,7 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
             : null;
     }
 
-    private bool OnNoResponse(RequestRoute route, OutgoingRequest outgoing, FrameKind reply)
+    private bool OnNoResponse(HttpContext http, RequestRoute route, OutgoingRequest outgoing, FrameKind reply)
     {
         switch (reply)
         {
@@ -91,6 +91,11 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
             default:
                 diagnostics.OnEnded(outgoing.Holder, isComplete: false, outgoing.IsCancelled);
                 route.FailureStatus = StatusCodes.Status502BadGateway;
+                if (outgoing.IsAbortedOnPurpose)
+                {
+                    http.Abort();
+                }
+
                 return true;
         }
     }

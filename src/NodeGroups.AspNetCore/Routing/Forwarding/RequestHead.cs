@@ -19,6 +19,9 @@ internal enum RequestTraits : byte
     IsWholeWebSocket = 8,
     AllowsSynchronousIO = 16,
     IsTls = 32,
+
+    /// <summary>The entry accepts <see cref="FrameKind.Complete"/> and a <see cref="RequestOutcome"/>.</summary>
+    AwaitsOutcome = 64,
 }
 
 /// <summary>Everything of a forwarded request but its body. The client's address, scheme and certificate are fields,
@@ -93,7 +96,7 @@ internal sealed class RequestHead
     public static ArraySegment<byte> Write(HttpContext http, Arrival arrival)
     {
         using BinaryWriter writer = HeadFormat.CreateWriter();
-        writer.Write((byte)FindTraits(http, arrival));
+        writer.Write((byte)(FindTraits(http, arrival) | RequestTraits.AwaitsOutcome));
         writer.Write(http.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize ?? -1);
         writer.Write(http.Features.Get<IHttpExtendedConnectFeature>()?.Protocol ?? "");
         writer.Write(http.TraceIdentifier);
@@ -104,7 +107,9 @@ internal sealed class RequestHead
         writer.Write(arrival.Path ?? "");
         writer.Write(arrival.QueryString ?? "");
         writer.Write(http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget ?? "");
-        writer.WriteHeaders(arrival.Headers);
+        writer.WriteHeaders(Upload.IsDecompressed(http, arrival)
+            ? arrival.Headers.Where(static header => !Upload.IsContentEncoding(header))
+            : arrival.Headers);
         writer.Write(http.Connection.Id ?? "");
         writer.Write(arrival.RemoteAddress?.ToString() ?? "");
         writer.Write(arrival.RemotePort);

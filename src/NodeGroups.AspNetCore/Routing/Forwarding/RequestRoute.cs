@@ -16,9 +16,9 @@ internal sealed class RequestRoute(Arrival? arrival)
 
     public bool IsForwarded => arrival is null;
 
-    /// <summary>Gets or sets whether the request has matched a routed endpoint. Later matches are for error
-    /// pages.</summary>
-    public bool IsDecided { get; set; }
+    /// <summary>Gets or sets the routed endpoint that the request has matched; null before that. Later matches are for
+    /// error pages.</summary>
+    public Endpoint? Endpoint { get; set; }
 
     /// <summary>Gets or sets the request's key; null for a hub.</summary>
     public string? Key { get; set; }

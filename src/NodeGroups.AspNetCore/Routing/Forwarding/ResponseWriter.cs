@@ -17,17 +17,25 @@ internal sealed class ResponseWriter(IncomingResponse response) : PipeWriter
 
     public override Span<byte> GetSpan(int sizeHint = 0) => _inner.GetSpan(sizeHint);
 
-    public override void Advance(int bytes) => _inner.Advance(bytes);
+    public override void Advance(int bytes)
+    {
+        response.OnAdvancing(bytes);
+        _inner.Advance(bytes);
+    }
 
     public override void CancelPendingFlush() => _inner.CancelPendingFlush();
 
-    /// <remarks>The unflushed data is sent when the request ends.</remarks>
-    public override void Complete(Exception? exception = null)
+    /// <remarks>The response waits for the completion when the request ends.</remarks>
+    public override void Complete(Exception? exception = null) => _ = CompleteAsync(exception).AsTask();
+
+    public override ValueTask CompleteAsync(Exception? exception = null)
     {
         if (exception is not null)
         {
-            response.Abort();
+            response.Fail(exception);
         }
+
+        return new ValueTask(response.CompleteAsync());
     }
 
     /// <summary>Sends the unflushed data, and frees the buffers.</summary>

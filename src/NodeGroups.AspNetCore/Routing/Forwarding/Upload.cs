@@ -1,12 +1,22 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
 
 namespace NodeGroups.Routing;
 
 /// <summary>Copies what a client sends to the holder of its request.</summary>
 internal static class Upload
 {
+    /// <summary>Returns whether middleware has decompressed the body and then buffered it. The holder gets that buffer,
+    /// and must not decompress it again.</summary>
+    public static bool IsDecompressed(HttpContext http, Arrival arrival) => http.Request.Body.CanSeek
+        && http.Request.Headers.ContentEncoding.Count == 0 && arrival.Headers.Any(IsContentEncoding);
+
+    public static bool IsContentEncoding(KeyValuePair<string, StringValues> header) =>
+        header.Key.Equals(HeaderNames.ContentEncoding, StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Copies until the source or the stream ends. Never throws.</summary>
     /// <param name="source">A buffered body, or an upgraded connection. It stays open.</param>
     /// <param name="hop">The request's stream.</param>
@@ -39,12 +49,12 @@ internal static class Upload
         }
         catch (BadHttpRequestException exception)
         {
-            hop.Post(FrameKind.BadBody, exception.StatusCode);
+            hop.Post(FrameKind.BadBody, HopDataStream.WriteRejection(exception));
         }
-        catch (Exception)
+        catch (Exception exception)
         {
-            // The client is gone, or the stream has ended.
-            hop.Abort();
+            // The read can notice that the client is gone before the server cancels its token.
+            hop.Abort(isOnPurpose: exception is IOException or OperationCanceledException);
         }
     }
 

@@ -25,9 +25,10 @@ internal static class CircuitCookies
         if (http.Response.StatusCode is StatusCodes.Status200OK or StatusCodes.Status101SwitchingProtocols)
         {
             Append(http, LatestName, self.ToString());
-            if (string.Join('.', Read(http.Request).Where(id => id != self).Take(InstancesLimit - 1)) is [_, ..] earlier)
+            NodeId[] earlier = [.. Read(http.Request).Where(id => id != self).Take(InstancesLimit - 1)];
+            if (earlier.Length > 0)
             {
-                Append(http, EarlierName, earlier);
+                Append(http, EarlierName, string.Join('.', earlier));
             }
         }
 

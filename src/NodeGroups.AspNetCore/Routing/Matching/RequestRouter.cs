@@ -32,7 +32,7 @@ internal sealed class RequestRouter(
         return false;
     }
 
-    /// <returns>The instance that a token or a cookie names; none for a new connection that can start anywhere.</returns>
+    /// <returns>The instance that a token or a cookie names; none if the request can run anywhere.</returns>
     private NodeId FindInstance(HttpRequest request, Endpoint endpoint, bool hasToken)
     {
         if (hasToken)

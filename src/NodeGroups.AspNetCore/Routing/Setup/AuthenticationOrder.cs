@@ -20,7 +20,8 @@ internal static class AuthenticationOrder
     /// <exception cref="InvalidOperationException">A forwarded request would be authenticated twice.</exception>
     public static void Check(IApplicationBuilder host)
     {
-        bool hasScheme = host.ApplicationServices.GetService<IOptions<AuthenticationOptions>>()?.Value.SchemeMap.Count > 0;
+        bool hasScheme =
+            host.ApplicationServices.GetService<IOptions<AuthenticationOptions>>()?.Value.SchemeMap.Count > 0;
 
         // The keys before the application's entry are those of startup filters.
         KeyValuePair<string, object?>[] fromFramework =

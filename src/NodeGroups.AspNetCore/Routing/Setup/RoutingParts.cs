@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -25,7 +26,7 @@ internal sealed class RoutingParts
 
         // A host without a web server has no factory, and gets no requests.
         IHttpContextFactory contexts = services.GetService<IHttpContextFactory>() ?? new DefaultHttpContextFactory(services);
-        Incoming = new IncomingRequestRunner(contexts, Diagnostics);
+        Incoming = new IncomingRequestRunner(contexts, services.GetService<ActivitySource>(), Diagnostics);
         RequestForwarder forwarder = new(Hops, Diagnostics, stopping);
         Router = new RequestRouter(Node, Holders, forwarder, Time, Diagnostics, stopping);
     }

@@ -15,6 +15,8 @@ internal enum FrameKind : byte
 
     /// <summary>Acknowledges a large data frame of any stream.</summary>
     Received = 3,
+
+    /// <summary>Ends the data. From a holder, it can carry a <see cref="RequestOutcome"/>.</summary>
     End = 4,
     Abort = 5,
 
@@ -39,7 +41,7 @@ internal enum FrameKind : byte
     /// <summary>Requests the body, and carries its size limit.</summary>
     WantBody = 13,
 
-    /// <summary>The entry's server has rejected the body. It carries the status code.</summary>
+    /// <summary>The entry's server has rejected the body. It carries the status code and the message.</summary>
     BadBody = 14,
 
     /// <summary>Carries the <see cref="ResponseHead"/>.</summary>
@@ -47,6 +49,9 @@ internal enum FrameKind : byte
 
     /// <summary>Like <see cref="Head"/>, but the data that follows belongs to an upgraded connection.</summary>
     Upgrade = 16,
+
+    /// <summary>Ends the response, while the request keeps running until <see cref="End"/>.</summary>
+    Complete = 17,
 }
 
 /// <summary>A received frame of one stream.</summary>
