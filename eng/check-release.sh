@@ -26,6 +26,7 @@ processes baskets      20 stops of all processes of the published samples/Deploy
 processes postgres     the lines of the manual for sessions and a key ring in PostgreSQL, through a kill and a reboot
 processes day          the benchmark day, which fails for a broken promise of the manual, and never for a time
 processes services     service discovery and rate limits beside the newest release, and a busy instance beside a static list
+processes routing      forwarded requests, streams and hubs during an upgrade from the newest release, and back
 processes zones        nodes with zones beside those of the newest release, and two sites in network namespaces
 processes sick         sessions beside a starved, throttled and exhausted instance, compared with Redis, and such an upgrade
 processes full         users beside a crawler that fills the distributed cache, through two deployments and an upgrade
@@ -54,7 +55,7 @@ packages  blazor       the Blazor template of the SDK, with our lines, on three 
 packages  feeds        a restore on a machine with two package sources
 packages  workflow     the workflows for CI and for a release, with actionlint
 platforms machines     the test command of the README in a clean clone on one core, after which no process may be left
-platforms net11        the CLI, the tests of our assumptions and the test command of the README on .NET 11
+platforms net11        the CLI, the tests of our assumptions and of forwarding, and those of the README on .NET 11
 platforms windows      the quick tests of the core, the tool, the conventions and the deployment under Wine, but for TLS
 platforms loopback     the quick tests where loopback has only 127.0.0.1, as on macOS
 platforms frameworks   the integrations with other versions of their frameworks than CI has
@@ -200,6 +201,13 @@ check_services() {
   build_release "$newest_release"
   build_released_host CatalogApp
   trial services --program "$app" --from "$released_tree/$app"
+}
+
+check_routing() {
+  local app=artifacts/bin/RoutingApp/release/RoutingApp.dll
+  build_release "$newest_release"
+  build_released_host RoutingApp
+  trial routing --program "$app" --from "$released_tree/$app"
 }
 
 check_full() {

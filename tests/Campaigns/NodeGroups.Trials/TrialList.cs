@@ -31,6 +31,7 @@ internal static class TrialList
         RestartsCommand.Command,
         BasketsCommand.Command,
         ServicesCommand.Command,
+        RoutingCommand.Command,
         SickCommand.Command,
         FullCommand.Command,
         MemoryCommand.Command,

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace NodeGroups.Trials;
 
-/// <summary>Processes of <c>tests/Hosts/CatalogApp</c> in one cluster with a key. Disposing kills them.</summary>
+/// <summary>Processes of a web application in one cluster with a key. Disposing kills them.</summary>
 internal sealed class CatalogFarm(CancellationToken end) : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("nodegroups-services-");
