@@ -25,13 +25,15 @@ END
   cp "$(realpath "$(command -v dotnet)")" "$root/"
 }
 
-# test_on_runtime VERSION: runs the CLI, the tests of our assumptions and the README's tests where only that runtime is
-# installed.
+# test_on_runtime VERSION: runs the CLI, the tests of our assumptions, the differential test of routing and the README's
+# tests where only that runtime is installed.
 test_on_runtime() {
   local root=$work/dotnet-$1
   lay_out_runtime "$1" "$root"
   start_tool_on "$root"
   test_assumptions_on "$root"
+  NODEGROUPS_SOAK=1 TWIN_SEEDS=200 NODEGROUPS_TEST_MINUTES=20 \
+    run_tests_on "$root" tests/NodeGroups.AspNetCore.Tests FullyQualifiedName~ForwardingDifferentialTests
   run_tests_on "$root" tests/Core.slnf TestCategory!=Slow
 }
 

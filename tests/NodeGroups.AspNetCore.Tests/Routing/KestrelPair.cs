@@ -30,7 +30,9 @@ internal sealed class KestrelPair : IAsyncDisposable
 
     /// <param name="build">Adds the middleware and the endpoints.</param>
     /// <param name="configure">Adds services.</param>
-    public static async Task<KestrelPair> StartAsync(Action<WebApplication> build, Action<IServiceCollection>? configure = null)
+    /// <param name="environment">The application's environment.</param>
+    public static async Task<KestrelPair> StartAsync(
+        Action<WebApplication> build, Action<IServiceCollection>? configure = null, string environment = "Production")
     {
         InMemoryNetwork network = new();
         WebApplication holder = await StartOneAsync("holder", seed: null);
@@ -40,7 +42,8 @@ internal sealed class KestrelPair : IAsyncDisposable
 
         async Task<WebApplication> StartOneAsync(string name, INode? seed)
         {
-            WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { EnvironmentName = "Production" });
+            WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
+                [$"--environment={environment}", "--hostBuilder:reloadConfigOnChange=false"]);
             builder.Logging.ClearProviders().AddFakeLogging();
             builder.WebHost.UseKestrelHttpsConfiguration().ConfigureKestrel(static kestrel =>
             {
@@ -56,8 +59,16 @@ internal sealed class KestrelPair : IAsyncDisposable
             builder.Services.AddNodeGroups(options => WebNode.Configure(options, network, name, seed));
             WebApplication web = builder.Build();
             build(web);
-            await web.StartAsync();
-            return web;
+            try
+            {
+                await web.StartAsync();
+                return web;
+            }
+            catch (InvalidOperationException)
+            {
+                await web.DisposeAsync();
+                throw;
+            }
         }
     }
 
