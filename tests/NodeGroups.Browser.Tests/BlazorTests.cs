@@ -101,10 +101,11 @@ public sealed class BlazorTests : BrowserFixture
     }
 
     [Test]
-    public async Task Circuit_should_keep_its_state_through_reconnects_behind_the_round_robin_nginx_of_the_manual()
+    public async Task Circuit_should_keep_its_state_through_reconnects_behind_the_round_robin_nginx_of_the_manual(
+        [Values] bool skipsNegotiation)
     {
         await using Nginx nginx = await StartNginxAsync();
-        IPage page = await OpenAsync(nginx.Address, "/");
+        IPage page = await OpenAsync(nginx.Address, skipsNegotiation ? "/?skip" : "/");
 
         // A plain request shifts the proxy's turn, so that the negotiations reach both instances.
         for (int clicks = 1; clicks <= 4; clicks++)
@@ -115,6 +116,26 @@ public sealed class BlazorTests : BrowserFixture
         }
 
         await ExpectTextAsync(page, "#clicks", "4");
+    }
+
+    [Test]
+    public async Task Last_request_of_a_page_should_end_its_circuit_through_the_other_instance()
+    {
+        IPage page = await OpenAsync(_first);
+        await ClickAsync(page, "Count");
+        await ExpectTextAsync(page, "#clicks", "1");
+        await page.EvaluateAsync(
+            "url => { const send = navigator.sendBeacon.bind(navigator);"
+            + " navigator.sendBeacon = (_, form) => send(url, form); }",
+            $"{_second.Urls.First()}/_blazor/disconnect");
+
+        await page.GotoAsync("about:blank");
+
+        // Without that request, Blazor keeps the circuit for three minutes.
+        await Assert.ThatAsync(
+            () => ClosedCircuits.Ids.Reader.ReadAsync().AsTask()
+                .WaitAsync(TimeSpan.FromMilliseconds(TimeoutMilliseconds)),
+            Throws.Nothing);
     }
 
     private Task<Nginx> StartNginxAsync()

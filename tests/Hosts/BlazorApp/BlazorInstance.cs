@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.DataProtection;
 using NodeGroups;
 
@@ -18,6 +19,7 @@ public static class BlazorInstance
         // Behind a proxy, one instance renders a page, and another may run its circuit.
         builder.Services.AddSingleton<IDataProtectionProvider>(s_keyRing);
         builder.Services.AddRazorComponents().AddInteractiveServerComponents();
+        builder.Services.AddSingleton<CircuitHandler, ClosedCircuits>();
         builder.Services.AddNodeGroups(builder.Configuration.GetSection("NodeGroups"));
         builder.Services.AddNodeGroupsRouting().AddSignalR().AddNodeGroups();
 

@@ -81,8 +81,12 @@ internal sealed class RoutingStartupTests
         WebApplicationBuilder builder = CreateBuilder([]);
         builder.Services.AddNodeGroups(static options => options.TransportFactory = new InMemoryNetwork());
         RoutedApp.AddServices(builder.Services.AddAuthorization().AddAuthentication().Services);
-        _ = lines.Contains("scheme", StringComparison.Ordinal) ? builder.Services.AddAuthentication().AddCookie() : null;
-        _ = lines.Contains("filter", StringComparison.Ordinal) ? builder.Services.AddTransient<IStartupFilter, AuthenticationFilter>() : null;
+        _ = lines.Contains("scheme", StringComparison.Ordinal)
+            ? builder.Services.AddAuthentication().AddCookie()
+            : null;
+        _ = lines.Contains("filter", StringComparison.Ordinal)
+            ? builder.Services.AddTransient<IStartupFilter, AuthenticationFilter>()
+            : null;
         await using WebApplication web = builder.Build();
         web.MapGet("/", static () => "");
         Array.ForEach(lines.Split(' '), line => _ = line switch
