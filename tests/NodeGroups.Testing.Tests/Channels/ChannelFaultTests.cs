@@ -42,6 +42,21 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
+    public Task Member_that_needs_seconds_to_reply_should_get_its_messages_meanwhile(
+        [Values(0.6, 1.2, 3)] double delay, [Values] bool isStarved) =>
+        TestCluster.RunAsync(1, (delay, isStarved), static async (cluster, slowness) =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+            pair.Receiver.Lag = slowness.isStarved ? TimeSpan.Zero : Seconds(slowness.delay);
+            pair.Receiver.Starve(slowness.isStarved ? Seconds(slowness.delay) : TimeSpan.Zero);
+
+            await pair.SendAsync(1, 60, bytes: 100, pause: Seconds(0.5));
+
+            await cluster.UntilAsync(() => pair.Seen.Contains("60"), Seconds(6 * slowness.delay));
+            Assert.That(pair.TakeSeen().Where(one => one != "lost"), Is.EqualTo(Numbers(1, 60)));
+        });
+
+    [Test]
     public Task Opening_during_a_cut_should_report_a_gap_when_that_ends([Values] bool isCut) =>
         TestCluster.RunAsync(1, isCut, static async (cluster, isCut) =>
         {

@@ -36,6 +36,9 @@ internal static class ChannelLimits
 
     public static TimeSpan CallTimeout => TimeSpan.FromSeconds(1);
 
+    /// <summary>Gets how long a reply still counts after its link has stopped waiting for it.</summary>
+    public static TimeSpan LateReplyTimeout => TimeSpan.FromSeconds(30);
+
     /// <summary>Gets the time without progress after which senders no longer wait for a member.</summary>
     public static TimeSpan StallTimeout => TimeSpan.FromSeconds(2);
 
