@@ -47,7 +47,7 @@ internal static class Selections
 
     public static Selection Sick { get; } = new()
     {
-        Workloads = [.. s_shop, nameof(SessionWorkload), nameof(MembershipWorkload)],
+        Workloads = [.. s_shop, nameof(SessionWorkload), nameof(MembershipWorkload), nameof(KeyDelayWorkload)],
         Incidents = [nameof(Slowness)],
         SecondIncidents = [.. s_deployments, nameof(FailingLookUps)],
     };

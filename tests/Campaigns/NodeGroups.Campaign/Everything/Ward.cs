@@ -41,6 +41,12 @@ internal sealed class Ward(Shop shop)
     /// <summary>Gets whether this round has had a victim, a kill or a fault.</summary>
     public bool HadTrouble => _victims.Count + _killed.Count > 0 || HadFaultSince(shop.Now);
 
+    /// <summary>Gets whether an instance has started, stopped or been killed in this round.</summary>
+    public bool HadNewFleet => _newcomers.Count + Stopping.Count + _killed.Count > 0;
+
+    /// <summary>Gets the sickness of each instance that has had one in this round.</summary>
+    public Dictionary<NodeId, Sickness> Sicknesses { get; } = [];
+
     public bool HadWrongClocks { get; private set; }
 
     private bool HasSilentVictim => _excuses.HasFlag(Excuses.Silent);
@@ -139,6 +145,7 @@ internal sealed class Ward(Shop shop)
         _newcomers.Clear();
         _killed.Clear();
         Stopping.Clear();
+        Sicknesses.Clear();
         _excuses = Excuses.None;
         WasDeserted = HasRecovered = false;
     }

@@ -94,6 +94,7 @@ internal sealed class Slowness(Shop shop) : Incident(shop)
         Patient patient = new(Cluster, victim, sickness);
         Ward.Excuse(sickness.Excuses, duration, victim);
         Referee.OnPaused(victim.Name, duration + sickness.LongestDelay);
+        Ward.Sicknesses[victim.Node.Id] = sickness;
         patient.Infect();
         await LastAsync(victim, duration);
         patient.Cure();
