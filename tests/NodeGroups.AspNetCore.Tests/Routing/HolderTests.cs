@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Time.Testing;
 using NodeGroups.Routing;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.VirtualFarm;
@@ -28,6 +29,56 @@ internal sealed class HolderTests
 
         Assert.That(hold.Lost.IsCancellationRequested, Is.False);
     });
+
+    [TestCase(0.5, true)]
+    [TestCase(60, false)]
+    public Task Request_on_another_instance_should_delay_a_hold_for_up_to_two_seconds(double seconds, bool isTaken) =>
+        TestCluster.RunAsync(1, (seconds, isTaken), static async (cluster, request) =>
+        {
+            TestHost[] hosts = await cluster.StartFarmAsync(3);
+            _ = hosts[1].GetAsync($"/jobs/7/name?seconds={request.seconds}");
+            await cluster.DelayAsync(Seconds(0.1));
+            Task<IKeyHold?> taking = hosts[0].TryHoldAsync("jobs/7").AsTask();
+
+            TimeSpan waited = await cluster.MeasureAsync(() => taking);
+
+            Assert.That((await taking is not null, waited.TotalSeconds),
+                Is.EqualTo((request.isTaken, request.isTaken ? 0.4 : 2)).Within(0.1));
+        });
+
+    [Test]
+    public Task Hold_on_another_instance_should_be_refused_at_once() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartFarmAsync(3);
+        await hosts[1].HoldAsync("jobs/7");
+        Task<IKeyHold?> taking = hosts[0].TryHoldAsync("jobs/7").AsTask();
+
+        Assert.That(await cluster.MeasureAsync(() => taking), Is.LessThan(Seconds(0.02)));
+        Assert.That(await taking, Is.Null);
+    });
+
+    [Test]
+    public async Task Hold_before_the_host_should_work_only_if_the_host_starts_next([Values] bool starts)
+    {
+        FakeTimeProvider clock = new();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddNodeGroups(static options => options.TransportFactory = new InMemoryNetwork());
+        builder.Services.AddNodeGroupsRouting().AddSingleton(starts ? TimeProvider.System : clock);
+        using IHost host = builder.Build();
+        Task<IKeyHold?> taking = host.Services.GetRequiredService<IHolders>().TryHoldAsync("migration").AsTask();
+
+        if (starts)
+        {
+            await host.StartAsync();
+            await Assert.ThatAsync(() => taking, Is.Not.Null);
+        }
+        else
+        {
+            clock.Advance(Seconds(2));
+            await Assert.ThatAsync(
+                () => taking, Throws.InvalidOperationException.With.Message.Contains("hosted service"));
+        }
+    }
 
     [Test]
     public Task Cancelled_call_should_leave_no_key_behind() => TestCluster.RunAsync(1, static async cluster =>
@@ -188,7 +239,7 @@ internal sealed class HolderTests
     });
 
     [TestCase(false, 0.05)]
-    [TestCase(true, 3.1)]
+    [TestCase(true, 1.1)]
     public Task Join_should_delay_new_keys_only_until_the_instance_has_reported(bool isOneFrozen, double seconds) =>
         TestCluster.RunAsync(1, (isOneFrozen, seconds), static async (cluster, join) =>
         {
@@ -228,7 +279,7 @@ internal sealed class HolderTests
         Assert.That(await hosts[2].GetAsync($"/{viaThird}/name"), Is.EqualTo("web1"));
         Task<IKeyHold?> taking = hosts[0].TryHoldAsync(viaSecond).AsTask();
         Task<string[]> statuses = Task.WhenAll(hosts[0].GetAsync($"/{viaThird}/name"), hosts[0].GetAsync($"/{viaSecond}/name"));
-        Assert.That((await cluster.MeasureAsync(() => statuses)).TotalSeconds, Is.EqualTo(15).Within(0.5));
+        Assert.That((await cluster.MeasureAsync(() => statuses)).TotalSeconds, Is.InRange(15, 18));
         Assert.That(await statuses, Is.EqualTo(["502", "503"]));
         await cluster.UntilAsync(() => taking.Exception?.InnerException is TimeoutException, Seconds(1));
 

@@ -85,11 +85,13 @@ internal static class VirtualFarm
         () => cluster.Hosts.All(static host => !host.IsRunning || host.Measure() == default), Seconds(30));
 
     /// <summary>Returns a key with the prefix <c>jobs/</c> whose owner is the given host.</summary>
-    public static string FindOwnedKey(this TestHost owner)
+    public static string FindOwnedKey(this TestHost owner) => owner.FindOwnedKeys().First();
+
+    public static IEnumerable<string> FindOwnedKeys(this TestHost owner)
     {
         HolderView view = new(owner.Node.All.View.Members);
         return Enumerable.Range(0, 1000).Select(static i => $"jobs/{i}")
-            .First(key => view.FindOwner(KeyHash.Of(key)).Id == owner.Node.Id);
+            .Where(key => view.FindOwner(KeyHash.Of(key)).Id == owner.Node.Id);
     }
 
     public static async Task<TimeSpan> MeasureAsync(this TestCluster cluster, Func<Task> step)

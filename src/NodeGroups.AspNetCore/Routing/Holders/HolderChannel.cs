@@ -57,7 +57,7 @@ internal sealed class HolderChannel : IChannelReceiver, IThreadPoolWorkItem, IDi
 
     public void OnMessage(Member sender, ReadOnlyMemory<byte> message) => Protocol.Receive(sender, HolderMessage.Read(message));
 
-    public void OnGap(Member sender) => Protocol.OnGap();
+    public void OnGap(Member sender) => Protocol.OnGap(sender.Id);
 
     /// <remarks>The group's view reports that.</remarks>
     public void OnMemberLost(Member member)
@@ -108,7 +108,7 @@ internal sealed class HolderChannel : IChannelReceiver, IThreadPoolWorkItem, IDi
         {
             // A new epoch replaces whatever the message was to say.
             _loops.Report("sending a message about keys", exception);
-            Protocol.OnGap();
+            Protocol.OnGap(receiver.Id);
         }
     }
 

@@ -18,6 +18,13 @@ internal enum HolderMessageKind : byte
 
     /// <summary>Another instance holds the key too, and has had it for less time.</summary>
     Lose = 5,
+
+    /// <summary>Requests a <see cref="Found"/> from a key's holder, because its owner is late.</summary>
+    Search = 6,
+
+    /// <summary>Like <see cref="Search"/>, but a holder that only runs requests for the key stays silent.</summary>
+    HoldSearch = 7,
+    Found = 8,
 }
 
 /// <summary>A key in a report. An age needs no synchronized clocks.</summary>
@@ -30,7 +37,7 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
 {
     public KeyHash Key { get; init; }
 
-    /// <summary>Gets the number of a query, or the sender's epoch in a report and its request.</summary>
+    /// <summary>Gets the number of a query or a search, or the sender's epoch in a report and its request.</summary>
     public long Number { get; init; }
 
     public NodeId Holder { get; init; }

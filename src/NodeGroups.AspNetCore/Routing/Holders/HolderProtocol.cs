@@ -23,6 +23,7 @@ internal sealed class HolderProtocol(
     private readonly KeyDirectory _directory = new(self);
     private readonly Dictionary<KeyHash, HeldKey> _held = [];
     private readonly Dictionary<KeyHash, KeyQuery> _queries = [];
+    private readonly Dictionary<long, KeySearch> _searches = [];
 
     /// <summary>The epoch of each member for which this instance has reported during its own current epoch.</summary>
     private readonly Dictionary<NodeId, long> _reportedEpochs = [];
@@ -85,13 +86,16 @@ internal sealed class HolderProtocol(
         }
     }
 
-    public void OnGap()
+    /// <summary>Records that messages from or to a member were lost. That member may have continued without this
+    /// instance, so it counts as new.</summary>
+    public void OnGap(NodeId member)
     {
         lock (_lock)
         {
             if (Enter())
             {
-                StartEpoch(_view!, trustsPast: false);
+                _directory.Remember(new HolderView([.. _view!.Members.Where(other => other.Id != member)]));
+                StartEpoch(_view, trustsPast: true);
             }
         }
     }
@@ -172,6 +176,39 @@ internal sealed class HolderProtocol(
         }
     }
 
+    public KeySearch CreateSearch(HolderMessageKind kind, KeyHash key)
+    {
+        lock (_lock)
+        {
+            HolderMessage request = new(kind, _view?.Hash ?? 0) { Key = key, Number = ++_lastQuery };
+            return _searches[request.Number] = new KeySearch(this, request);
+        }
+    }
+
+    /// <param name="search">The search.</param>
+    /// <param name="receiver">The instance to send it to; none for all others.</param>
+    public void SendSearch(KeySearch search, NodeId receiver)
+    {
+        lock (_lock)
+        {
+            foreach (Member member in _view?.Members ?? [])
+            {
+                if (member.Id != self && (receiver.IsNone || member.Id == receiver))
+                {
+                    Send(member, search.Request);
+                }
+            }
+        }
+    }
+
+    public void EndSearch(KeySearch search)
+    {
+        lock (_lock)
+        {
+            _searches.Remove(search.Request.Number);
+        }
+    }
+
     public void EndQuery(KeyQuery query)
     {
         lock (_lock)
@@ -239,7 +276,7 @@ internal sealed class HolderProtocol(
     private void StartEpoch(HolderView view, bool trustsPast)
     {
         _view = view;
-        _directory.StartEpoch(view, trustsPast);
+        _directory.StartEpoch(view, trustsPast, _now);
         _reportedEpochs.Clear();
         WithdrawQueries(owner: null);
         foreach (HeldKey key in _held.Values)
@@ -289,11 +326,20 @@ internal sealed class HolderProtocol(
         switch (message.Kind)
         {
             case HolderMessageKind.Query:
-                NodeId holder = isSameView ? _directory.FindOrGrant(message.Key, sender.Id, _now) : NodeId.None;
+                NodeId holder = isSameView || _view.Contains(sender.Id)
+                    ? _directory.FindOrGrant(message.Key, sender.Id, isSameView, _now)
+                    : NodeId.None;
                 Send(sender, message with { Kind = HolderMessageKind.Reply, Holder = holder });
                 break;
             case HolderMessageKind.Reply:
                 OnReply(message);
+                break;
+            case HolderMessageKind.Search when _held.ContainsKey(message.Key):
+            case HolderMessageKind.HoldSearch when _held.GetValueOrDefault(message.Key) is { HasHold: true }:
+                Send(sender, message with { Kind = HolderMessageKind.Found });
+                break;
+            case HolderMessageKind.Found:
+                _searches.GetValueOrDefault(message.Number)?.Found.TrySetResult(sender.Id);
                 break;
             case HolderMessageKind.Release:
                 _directory.Release(message.Key, sender.Id);

@@ -9,12 +9,19 @@ internal sealed class KeyDirectory(NodeId self)
     /// <summary>More changes without an agreement make this instance wait for one.</summary>
     private const int RememberedViewsLimit = 16;
 
+    /// <summary>How long an owner waits for equal views, and for the reports of new members. After that, one slow
+    /// member
+    /// is the cause, and must not block the keys of all others. The wait protects only the end of a partition, during
+    /// which a key can have two holders anyway.</summary>
+    private static readonly TimeSpan s_settlingTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Dictionary<KeyHash, Entry> _entries = [];
     private readonly Dictionary<NodeId, List<ReportedKey>> _unfinishedReports = [];
     private readonly HashSet<NodeId> _reported = [];
 
     /// <summary>The view of the last agreement, and all later ones. It is empty if no agreement can be trusted.</summary>
     private readonly List<HolderView> _sinceAgreement = [];
+    private TimeSpan _epochStart;
 
     public long Epoch { get; private set; }
 
@@ -24,22 +31,31 @@ internal sealed class KeyDirectory(NodeId self)
 
     /// <param name="view">The view of the new epoch.</param>
     /// <param name="trustsPast">False if other instances may have continued without this one.</param>
-    public void StartEpoch(HolderView view, bool trustsPast)
+    /// <param name="now">The current time.</param>
+    public void StartEpoch(HolderView view, bool trustsPast, TimeSpan now)
     {
-        Epoch++;
+        (Epoch, _epochStart) = (Epoch + 1, now);
         _reported.Clear();
         _unfinishedReports.Clear();
-        if (!trustsPast || _sinceAgreement.Count is 0 or >= RememberedViewsLimit)
+        if (!trustsPast || _sinceAgreement.Count >= RememberedViewsLimit)
         {
             _sinceAgreement.Clear();
         }
-        else
-        {
-            _sinceAgreement.Add(view);
-        }
 
+        Remember(view);
         HashSet<NodeId> members = [.. view.Members.Select(static member => member.Id)];
         RemoveWhere(holder => !members.Contains(holder));
+    }
+
+    /// <summary>Records a view in which keys may have been granted since the last agreement.</summary>
+    public void Remember(HolderView view)
+    {
+        // A slow member can fail and return many times before it reports.
+        if (_sinceAgreement.Count > 0)
+        {
+            _sinceAgreement.RemoveAll(earlier => earlier.Hash == view.Hash);
+            _sinceAgreement.Add(view);
+        }
     }
 
     public void OnAgreed(HolderView view)
@@ -48,17 +64,23 @@ internal sealed class KeyDirectory(NodeId self)
         _sinceAgreement.Add(view);
     }
 
-    /// <summary>Returns a key's holder, and grants a free key to a requester that has this instance's view.</summary>
+    /// <summary>Returns a key's holder, and grants a free key to a requester in this instance's view.</summary>
     /// <returns>None if another owner may have granted the key.</returns>
-    public NodeId FindOrGrant(KeyHash key, NodeId requester, TimeSpan now)
+    public NodeId FindOrGrant(KeyHash key, NodeId requester, bool hasSameView, TimeSpan now)
     {
+        bool isSettling = now - _epochStart < s_settlingTimeout;
+        if (isSettling && !hasSameView)
+        {
+            return NodeId.None;
+        }
+
         if (_entries.TryGetValue(key, out Entry entry) && entry.Holder != requester)
         {
             return entry.Holder;
         }
 
         if (_sinceAgreement.Count == 0 || _sinceAgreement.Exists(view => view.FindOwner(key).Id != self)
-            || AwaitsNewMember())
+            || (isSettling && AwaitsNewMember()))
         {
             return NodeId.None;
         }

@@ -20,7 +20,7 @@ internal sealed class RequestRouter(
 {
     private const int ImmediateRetries = 4;
 
-    private readonly HolderCache _cache = new();
+    private readonly HolderCache _cache = new(time);
 
     /// <returns>Whether the request runs here. If not, the route says what to do instead.</returns>
     public ValueTask<bool> RouteAsync(HttpContext http, RequestRoute route, Endpoint endpoint) =>
@@ -101,7 +101,8 @@ internal sealed class RequestRouter(
     {
         long started = time.GetTimestamp();
         CancellationToken aborted = route.Arrival!.Aborted;
-        if (_cache.Find(key) is { IsNone: false } cached && await TryForwardAsync(cached).ConfigureAwait(false))
+        if (_cache.Find(key, started) is { IsNone: false } cached
+            && await TryForwardAsync(cached).ConfigureAwait(false))
         {
             return false;
         }
@@ -116,7 +117,7 @@ internal sealed class RequestRouter(
                 return true;
             }
 
-            _cache.Set(key, location.Holder);
+            _cache.Set(key, location.Holder, time.GetTimestamp());
             if (await TryForwardAsync(location.Holder).ConfigureAwait(false))
             {
                 return false;
@@ -134,10 +135,15 @@ internal sealed class RequestRouter(
         async ValueTask<bool> TryForwardAsync(NodeId holder)
         {
             bool isEndless = HttpMethods.IsGet(http.Request.Method) && http.Request.Headers.Accept == "text/event-stream";
+            long sentAt = time.GetTimestamp();
             bool isHandled = await forwarder.TryForwardAsync(http, route, holder, isEndless).ConfigureAwait(false);
             if (route.Outgoing is null)
             {
                 _cache.Remove(key);
+            }
+            else
+            {
+                _cache.Set(key, holder, sentAt);
             }
 
             return isHandled;

@@ -10,17 +10,25 @@ namespace NodeGroups.Routing;
 /// after those have stopped.</summary>
 /// <remarks>The web server stops first. Forwarded requests do not need it, so they still reach the work that is
 /// finishing.</remarks>
-internal sealed class RoutingService(IServiceProvider services) : IHostedService, IDisposable
+internal sealed class RoutingService : IHostedService, IDisposable
 {
     private const int ReadableNameLength = 64;
 
-    private readonly RoutingParts _parts = services.GetRequiredService<RoutingParts>();
+    private readonly IServiceProvider _services;
+    private readonly RoutingParts _parts;
     private HolderChannel? _keys;
+
+    /// <remarks>The host creates all hosted services before it starts any.</remarks>
+    public RoutingService(IServiceProvider services)
+    {
+        (_services, _parts) = (services, services.GetRequiredService<RoutingParts>());
+        _parts.Holders.OnHostStarting();
+    }
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        ThrowIfBehindIis(services.GetService<IConfiguration>());
-        string application = NameApplication(services.GetRequiredService<IHostEnvironment>().ApplicationName);
+        ThrowIfBehindIis(_services.GetService<IConfiguration>());
+        string application = NameApplication(_services.GetRequiredService<IHostEnvironment>().ApplicationName);
         Action<HopStream, byte[]> onRequest = _parts.Incoming.Start;
 
         // Other instances can forward a request as soon as this one holds a key.

@@ -1,0 +1,101 @@
+using NodeGroups.Routing;
+using NodeGroups.Testing;
+using static NodeGroups.AspNetCore.Tests.VirtualFarm;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>Routed requests between healthy instances, while another one is starved or frozen.</summary>
+internal sealed class SlowInstanceTests
+{
+    /// <remarks>With ten seconds, the instance is declared dead and returns several times. With 90, its channels also
+    /// report gaps.</remarks>
+    [TestCase("starved", 2)]
+    [TestCase("starved", 10)]
+    [TestCase("starved", 90)]
+    [TestCase("frozen", 4)]
+    [TestCase("frozen", 12)]
+    [Category("Slow")]
+    public Task Request_should_wait_only_for_a_free_key_of_the_slow_owner(string kind, int seconds) =>
+        TestCluster.RunAsync(1, (kind, seconds), static async (cluster, slowness) =>
+        {
+            TestHost[] hosts = await cluster.StartFarmAsync(4);
+            (TestHost slow, TestHost holder, TestHost entry) = (hosts[0], hosts[1], hosts[2]);
+            string[] held = [.. hosts.Select(static owner => owner.FindOwnedKey())];
+            await Task.WhenAll(held.Select(holder.HoldAsync));
+            string free = hosts[3].FindOwnedKeys().Except(held).First();
+            if (slowness.kind == "starved")
+            {
+                slow.Starve(Seconds(slowness.seconds));
+            }
+            else
+            {
+                cluster.Pause(slow, Seconds(slowness.seconds));
+            }
+
+            // The pause is longer than the entry remembers a holder.
+            for (TimeSpan end = cluster.Elapsed + Seconds(30 + (3 * slowness.seconds)); cluster.Elapsed < end;)
+            {
+                await Task.WhenAll(held.Select(key => ExpectAsync(key, holder, Seconds(0.2)))
+                    .Append(ExpectAsync(free, entry, Seconds(1.2))));
+                await cluster.DelayAsync(Seconds(1.1));
+            }
+
+            async Task ExpectAsync(string key, TestHost expected, TimeSpan limit)
+            {
+                Task<string> request = entry.GetAsync($"/{key}/name");
+                Assert.That(await cluster.MeasureAsync(() => request), Is.LessThan(limit), key);
+                Assert.That(await request, Is.EqualTo(expected.Name), key);
+            }
+        });
+
+    [Test]
+    public Task Free_key_of_a_starved_owner_should_be_late_but_not_fail() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartFarmAsync(3);
+        string[] keys = [.. hosts[0].FindOwnedKeys().Take(20)];
+        hosts[0].Starve(Seconds(2));
+        List<Task<string>> requests = [];
+
+        foreach (string key in keys)
+        {
+            requests.Add(hosts[1].GetAsync($"/{key}/name"));
+            await cluster.DelayAsync(Seconds(1));
+        }
+
+        Assert.That(await Task.WhenAll(requests), Is.All.EqualTo("web1"));
+    });
+
+    [Test]
+    public Task Frozen_former_holder_should_not_delay_a_request() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartFarmAsync(3);
+        string key = hosts[2].FindOwnedKey();
+        using (await hosts[0].HoldAsync(key))
+        {
+            Assert.That(await hosts[1].GetAsync($"/{key}/name"), Is.EqualTo("web0"));
+        }
+
+        await cluster.DelayAsync(Seconds(1));
+        cluster.Pause(hosts[0], Seconds(4));
+
+        Assert.That(await cluster.MeasureAsync(() => hosts[1].GetAsync($"/{key}/name")), Is.LessThan(Seconds(0.1)));
+    });
+
+    [Test]
+    public Task Gap_from_a_frozen_instance_should_delay_free_keys_for_a_second() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartFarmAsync(3);
+        string key = hosts[1].FindOwnedKey();
+        cluster.Pause(hosts[0], Seconds(4));
+
+        for (int gap = 0; gap < 20; gap++)
+        {
+            hosts[1].Get<RoutingParts>().Holders.Protocol!.OnGap(hosts[0].Node.Id);
+        }
+
+        Assert.That(
+            (await cluster.MeasureAsync(() => hosts[2].HoldAsync(key))).TotalSeconds, Is.EqualTo(1).Within(0.1));
+    });
+}
