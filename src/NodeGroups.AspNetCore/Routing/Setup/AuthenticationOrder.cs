@@ -20,8 +20,9 @@ internal static class AuthenticationOrder
     /// <exception cref="InvalidOperationException">A forwarded request would be authenticated twice.</exception>
     public static void Check(IApplicationBuilder host)
     {
-        bool hasScheme =
-            host.ApplicationServices.GetService<IOptions<AuthenticationOptions>>()?.Value.SchemeMap.Count > 0;
+        // The middleware authenticates only with a default scheme. A single scheme is the default.
+        bool hasScheme = host.ApplicationServices.GetService<IOptions<AuthenticationOptions>>()?.Value
+            is { SchemeMap.Count: 1 } or { DefaultScheme: not null } or { DefaultAuthenticateScheme: not null };
 
         // The keys before the application's entry are those of startup filters.
         KeyValuePair<string, object?>[] fromFramework =
