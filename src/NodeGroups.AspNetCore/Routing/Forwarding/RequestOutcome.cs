@@ -93,7 +93,19 @@ internal sealed class RequestOutcome : IHttpMetricsTagsFeature
     /// <remarks>A number keeps its type, or forwarded requests would get a time series of their own.</remarks>
     private static void WriteValue(BinaryWriter writer, object? value)
     {
-        bool keepsType = value is null or bool or int or long or double;
+        if (value is Array items)
+        {
+            writer.Write((byte)TypeCode.Object);
+            writer.Write7BitEncodedInt(items.Length);
+            foreach (object? item in items)
+            {
+                writer.Write(Convert.ToString(item, CultureInfo.InvariantCulture) ?? "");
+            }
+
+            return;
+        }
+
+        bool keepsType = value is null || (value is IConvertible && value.GetType().IsPrimitive);
         writer.Write((byte)(keepsType ? Convert.GetTypeCode(value) : TypeCode.String));
         writer.Write(Convert.ToString(value, CultureInfo.InvariantCulture) ?? "");
     }
@@ -101,6 +113,11 @@ internal sealed class RequestOutcome : IHttpMetricsTagsFeature
     private static object? ReadValue(BinaryReader reader)
     {
         TypeCode type = (TypeCode)reader.ReadByte();
+        if (type == TypeCode.Object)
+        {
+            return Enumerable.Range(0, reader.Read7BitEncodedInt()).Select(_ => reader.ReadString()).ToArray();
+        }
+
         string text = reader.ReadString();
         return type == TypeCode.Empty ? null : Convert.ChangeType(text, type, CultureInfo.InvariantCulture);
     }

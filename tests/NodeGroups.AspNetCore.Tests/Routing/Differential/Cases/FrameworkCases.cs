@@ -150,7 +150,7 @@ internal static class FrameworkCases
         using Activity? child = http.GetRecorder().Source.StartActivity("query");
         http.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger(Recorder.Category)
             .LogWarning("{Request} {Connection}", http.TraceIdentifier, http.Connection.Id);
-        foreach (object? value in (object?[])["gold", true, 1.5, 7L, null])
+        foreach (object? value in (object?[])["gold", true, 1.5, 2.5f, 7L, (short)8, null, (string[])["a"]])
         {
             http.Features.Get<IHttpMetricsTagsFeature>()?.Tags.Add(new($"tag.{value}", value));
         }
