@@ -15,6 +15,11 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time, LoopGua
     /// backlog of this share of the memory.</summary>
     private const int BacklogShare = 4;
 
+    /// <summary>A link's tick lasts this many probe intervals, so that slower failure detection still comes
+    /// first.</summary>
+    private const double ProbesPerTick = 2.5;
+
+    private static readonly TimeSpan s_shortestTick = TimeSpan.FromSeconds(ProbesPerTick);
     private static readonly TimeSpan s_pollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>An instance that takes longer to confirm a shutdown is frozen or unreachable.</summary>
@@ -36,7 +41,8 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time, LoopGua
     {
         _onRequest = onRequest;
         _opened.SetResult(await node.OpenChannelAsync(name, this, cancellationToken).ConfigureAwait(false));
-        _ = loops.RunAsync("watching the links to other instances", WatchLinksAsync, CancellationToken.None);
+        _ = loops.RunAsync(
+            "watching the links to other instances", () => WatchLinksAsync(node), CancellationToken.None);
     }
 
     /// <summary>Waits until no instance forwards any more, and all streams have ended. Then closes the channel.</summary>
@@ -143,14 +149,15 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time, LoopGua
 
     public void OnRecipientLost(Member recipient, bool hasFailed) => OnMemberLost(recipient);
 
-    private async Task WatchLinksAsync()
+    private async Task WatchLinksAsync(INode node)
     {
+        TimeSpan? tick = ProbesPerTick * (node as INodeInternals)?.Context.Options.Membership.ProbeInterval;
         while (Channel is { IsClosed: false })
         {
-            await Task.Delay(HopLink.TickInterval, time).ConfigureAwait(false);
+            await Task.Delay(tick > s_shortestTick ? tick.Value : s_shortestTick, time).ConfigureAwait(false);
             foreach (HopLink link in _links.Values)
             {
-                link.Tick();
+                link.Tick(isSuspect: node.All.View.Find(link.Peer.Id)?.Status == MemberStatus.Suspect);
                 if (link.IsSilent)
                 {
                     Break(link);

@@ -13,8 +13,8 @@ internal sealed class HopLink
     /// wait behind all downloads.</summary>
     private const int LargeFramesInFlight = 8;
 
-    /// <summary>The other instance has 15 seconds to send anything. Counting ticks instead of time excuses a pause of
-    /// this process, which costs only one tick.</summary>
+    /// <summary>By default, the other instance has 15 seconds to send anything. Counting ticks instead of time excuses
+    /// a pause of this process, which costs only one tick.</summary>
     private const int SilentTicksLimit = 6;
 
     private readonly Lock _lock = new();
@@ -30,8 +30,6 @@ internal sealed class HopLink
         Peer = peer;
         Sender = new FrameSender(message => send(peer, message), () => onFailed(this));
     }
-
-    public static TimeSpan TickInterval { get; } = TimeSpan.FromSeconds(2.5);
 
     public Member Peer { get; }
 
@@ -94,11 +92,12 @@ internal sealed class HopLink
     public void OnReceived() => Volatile.Write(ref _silentTicks, 0);
 
     /// <summary>Counts a tick without a message, and requests a reply if the link has streams but is idle.</summary>
-    public void Tick()
+    /// <param name="isSuspect">Whether the other instance is silent for all, so that failure detection decides.</param>
+    public void Tick(bool isSuspect)
     {
         lock (_lock)
         {
-            if (_streams.Count == 0)
+            if (_streams.Count == 0 || isSuspect)
             {
                 Volatile.Write(ref _silentTicks, 0);
             }
