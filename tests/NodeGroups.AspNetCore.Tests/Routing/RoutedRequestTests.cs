@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Net;
 using System.Net.WebSockets;
 using System.Text.Json;
@@ -6,6 +7,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.SignalR.Client;
+using Microsoft.Extensions.DependencyInjection;
 using NodeGroups.Routing;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.VirtualFarm;
@@ -200,6 +202,82 @@ internal sealed class RoutedRequestTests
 
         await cluster.UntilAsync(() => streaming.IsFaulted && hosts[0].Get<RoutedApp>().Running == 0, Seconds(18));
     });
+
+    [Test]
+    public Task Stream_should_survive_a_pause_that_slower_failure_detection_tolerates() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            Action<IServiceCollection> slower = static services =>
+                services.PostConfigure<NodeOptions>(
+                    static options => options.Membership = NodeOptions.Wan().Membership);
+            TestHost holder = await cluster.StartWebAsync(addFirst: slower);
+            TestHost entry = await cluster.StartWebAsync(addFirst: slower);
+            await holder.HoldAsync("jobs/1");
+            Task<string> streaming = entry.GetAsync("/jobs/1/events");
+            await cluster.DelayAsync(Seconds(1));
+
+            cluster.Pause(holder, Seconds(25));
+
+            await cluster.DelayAsync(Seconds(60));
+            Assert.That((streaming.IsCompleted, holder.Get<RoutedApp>().Running), Is.EqualTo((false, 1)));
+        });
+
+    [Test]
+    public Task Completed_response_should_reach_a_slow_client_although_its_holder_is_killed() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            (TestHost holder, TestHost entry) = (await cluster.StartWebAsync(Map), await cluster.StartWebAsync(Map));
+            await holder.HoldAsync("report");
+            using HttpResponseMessage response = await entry.OpenAsync("/report");
+            await cluster.DelayAsync(Seconds(1));
+
+            cluster.Kill(holder);
+
+            await cluster.DelayAsync(Seconds(1));
+            Assert.That(await response.Content.ReadAsByteArrayAsync(), Has.Length.EqualTo(150_000));
+
+            static void Map(WebApplication web) => web.MapGet("/report", static async (HttpResponse response) =>
+            {
+                await response.Body.WriteAsync(new byte[150_000]);
+                await response.CompleteAsync();
+                await new TaskCompletionSource().Task;
+            }).RouteToHolder("report");
+        });
+
+    /// <remarks>The differential test lacks these steps, because Kestrel's protocols differ in them.</remarks>
+    [Test]
+    public Task Cancelled_flushes_and_an_empty_write_after_completion_should_lose_nothing() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            byte[] bytes = new byte[9_000_000];
+            cluster.Random.NextBytes(bytes);
+            TaskCompletionSource written = new();
+            TaskCompletionSource ended = new();
+            (TestHost holder, TestHost entry) = (await cluster.StartWebAsync(Map), await cluster.StartWebAsync(Map));
+            await holder.HoldAsync("report");
+
+            using HttpResponseMessage response = await entry.OpenAsync("/report");
+            await cluster.UntilAsync(() => written.Task.IsCompleted, Seconds(1));
+
+            Assert.That((await response.Content.ReadAsByteArrayAsync()).SequenceEqual(bytes));
+            await cluster.UntilAsync(() => ended.Task.IsCompleted, Seconds(1));
+
+            void Map(WebApplication web) => web.MapGet("/report", async (HttpResponse response) =>
+            {
+                foreach (byte[] block in bytes.Chunk(300_000))
+                {
+                    response.BodyWriter.Write(block);
+                    Task flushing = response.BodyWriter.FlushAsync().AsTask();
+                    response.BodyWriter.CancelPendingFlush();
+                    await flushing;
+                }
+
+                written.SetResult();
+                await response.CompleteAsync();
+                await response.Body.WriteAsync(Array.Empty<byte>());
+                ended.SetResult();
+            }).RouteToHolder("report");
+        });
 
     [Test]
     public Task Idle_stream_should_survive_a_link_that_breaks_briefly_and_often() =>

@@ -25,7 +25,8 @@ internal sealed class IncomingBody(Stream source, IHttpBodyControlFeature contro
     {
         if (_reader is null)
         {
-            _reader = PipeReader.Create(source);
+            _reader = PipeReader.Create(
+                source, new StreamPipeReaderOptions(bufferSize: HopStream.FrameBytes, useZeroByteReads: true));
             response.OnCompleted(static reader => ((PipeReader)reader).CompleteAsync().AsTask(), _reader);
         }
 

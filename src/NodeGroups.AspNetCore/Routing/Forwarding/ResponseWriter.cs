@@ -6,8 +6,11 @@ namespace NodeGroups.Routing;
 /// the response at a flush without data, as Kestrel does.</summary>
 internal sealed class ResponseWriter(IncomingResponse response) : PipeWriter
 {
-    private readonly PipeWriter _inner =
-        Create(new Output(response), new StreamPipeWriterOptions(minimumBufferSize: HopStream.FrameBytes));
+    private PipeWriter _inner = CreateBuffer(response);
+    private TaskCompletionSource _cancellation = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Sends the data of a cancelled flush, which Kestrel still delivers, too.</summary>
+    private Task _cancelledFlush = Task.CompletedTask;
 
     public override bool CanGetUnflushedBytes => true;
 
@@ -23,7 +26,7 @@ internal sealed class ResponseWriter(IncomingResponse response) : PipeWriter
         _inner.Advance(bytes);
     }
 
-    public override void CancelPendingFlush() => _inner.CancelPendingFlush();
+    public override void CancelPendingFlush() => Volatile.Read(ref _cancellation).TrySetResult();
 
     /// <remarks>The response waits for the completion when the request ends.</remarks>
     public override void Complete(Exception? exception = null) => _ = CompleteAsync(exception).AsTask();
@@ -38,19 +41,52 @@ internal sealed class ResponseWriter(IncomingResponse response) : PipeWriter
         return new ValueTask(response.CompleteAsync());
     }
 
+    /// <summary>Sends the unflushed data.</summary>
+    public async Task SendAsync(CancellationToken cancellationToken)
+    {
+        PipeWriter buffer = _inner;
+        await _cancelledFlush.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await buffer.FlushAsync(cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Sends the unflushed data, and frees the buffers.</summary>
-    public ValueTask EndAsync() => _inner.CompleteAsync();
+    public async ValueTask EndAsync()
+    {
+        await _cancelledFlush.ConfigureAwait(false);
+        await _inner.CompleteAsync().ConfigureAwait(false);
+    }
 
     public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
+        // A cancelled flush must not return before the response has started.
+        await response.StartAsync(FrameKind.Head).ConfigureAwait(false);
         if (UnflushedBytes == 0)
         {
             await response.SendAsync(default, cancellationToken).ConfigureAwait(false);
         }
 
-        FlushResult result = await _inner.FlushAsync(cancellationToken).ConfigureAwait(false);
-        return new FlushResult(result.IsCanceled, isCompleted: response.IsAborted);
+        Task sending = SendAsync(cancellationToken);
+        if (sending.IsCompleted || await Task.WhenAny(sending, _cancellation.Task).ConfigureAwait(false) == sending)
+        {
+            await sending.ConfigureAwait(false);
+        }
+        else
+        {
+            (_cancelledFlush, _inner) = (sending, CreateBuffer(response));
+        }
+
+        bool isCancelled = _cancellation.Task.IsCompleted;
+        if (isCancelled)
+        {
+            Volatile.Write(
+                ref _cancellation, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        }
+
+        return new FlushResult(isCancelled, isCompleted: response.IsAborted);
     }
+
+    private static PipeWriter CreateBuffer(IncomingResponse response) =>
+        Create(new Output(response), new StreamPipeWriterOptions(minimumBufferSize: HopStream.FrameBytes));
 
     private sealed class Output(IncomingResponse response) : AsyncStream
     {

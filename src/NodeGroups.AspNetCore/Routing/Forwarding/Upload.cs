@@ -21,17 +21,18 @@ internal static class Upload
     /// <param name="source">A buffered body, or an upgraded connection. It stays open.</param>
     /// <param name="hop">The request's stream.</param>
     /// <param name="length">The length that the client has announced; null for none.</param>
-    public static async Task CopyAsync(Stream source, HopStream hop, long? length)
+    /// <param name="http">The request.</param>
+    public static async Task CopyAsync(Stream source, HopStream hop, long? length, HttpContext http)
     {
         // An empty read lets an idle connection wait without a buffer. A buffered body takes it for the end.
         PipeReader reader = PipeReader.Create(source, new StreamPipeReaderOptions(
             bufferSize: HopStream.FrameBytes, leaveOpen: true, useZeroByteReads: !source.CanSeek));
-        await CopyAsync(reader, hop, length).ConfigureAwait(false);
+        await CopyAsync(reader, hop, length, http).ConfigureAwait(false);
         await reader.CompleteAsync().ConfigureAwait(false);
     }
 
-    /// <inheritdoc cref="CopyAsync(Stream, HopStream, long?)"/>
-    public static async Task CopyAsync(PipeReader source, HopStream hop, long? length)
+    /// <inheritdoc cref="CopyAsync(Stream, HopStream, long?, HttpContext)"/>
+    public static async Task CopyAsync(PipeReader source, HopStream hop, long? length, HttpContext http)
     {
         // After a read that a token has cancelled, Kestrel cannot drain the body, and resets the connection.
         using CancellationTokenRegistration stop =
@@ -47,8 +48,9 @@ internal static class Upload
             hop.Post(FrameKind.End);
             hop.Flush();
         }
-        catch (BadHttpRequestException exception)
+        catch (BadHttpRequestException exception) when (!http.RequestAborted.IsCancellationRequested)
         {
+            // Kestrel throws this for a client that has closed its connection, too, which is no error.
             hop.Post(FrameKind.BadBody, HopDataStream.WriteRejection(exception));
         }
         catch (Exception exception)
