@@ -13,7 +13,8 @@ internal sealed record AcceptedDifference(string Name, string Pipeline, string C
 
     private static readonly string[] s_serverFeatures =
     [
-        "IBadRequestExceptionFeature", "IConnectionCompleteFeature", "IConnectionHeartbeatFeature",
+        "IBadRequestExceptionFeature", "IConnectionCompleteFeature", "IConnectionEndPointFeature",
+        "IConnectionHeartbeatFeature",
         "IConnectionIdFeature", "IConnectionLifetimeFeature", "IConnectionLifetimeNotificationFeature",
         "IConnectionSocketFeature", "IConnectionTransportFeature", "IHttp2StreamIdFeature",
         "IHttpMinRequestBodyDataRateFeature", "IHttpMinResponseDataRateFeature", "IHttpRequestTrailersFeature",

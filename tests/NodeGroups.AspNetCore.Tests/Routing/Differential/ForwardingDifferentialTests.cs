@@ -33,10 +33,18 @@ internal sealed class ForwardingDifferentialTests
     [Test]
     [Soak]
     public async Task Pipeline_should_show_only_listed_differences_with_each_protocol(
-        [ValueSource(typeof(Pipeline), nameof(Pipeline.Fixed))] Pipeline pipeline, [Values] Protocol protocol) =>
-        AssertNoOtherDifference(
-            await Comparison.RunAsync(
-                pipeline, [.. Case.All.Where(one => one.Fits(pipeline)).Select(one => (one, protocol))]), "");
+        [ValueSource(typeof(Pipeline), nameof(Pipeline.Fixed))] Pipeline pipeline)
+    {
+        // A template only redirects a request without TLS.
+        IEnumerable<Protocol> protocols =
+            Enum.GetValues<Protocol>().Where(one => one != Protocol.Http1 || !pipeline.Has("https"));
+
+        List<Comparison> runs = await Comparison.RunAsync(
+            pipeline,
+                [.. from one in Case.All where one.Fits(pipeline) from protocol in protocols select (one, protocol)]);
+
+        AssertNoOtherDifference(runs, "");
+    }
 
     [Test]
     [Category(TwinRuns.Category)]
