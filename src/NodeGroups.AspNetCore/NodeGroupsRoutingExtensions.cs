@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NodeGroups.Routing;
@@ -12,7 +12,7 @@ namespace NodeGroups;
 public static class NodeGroupsRoutingExtensions
 {
     /// <summary>Lets all SignalR hubs and Blazor Server circuits work <see href="../docs/routing.md">without sticky
-    /// sessions</see>. It also enables <see cref="RouteToHolder"/>, and adds <see cref="IHolders"/>.</summary>
+    /// sessions</see>. It also enables <c>RouteToHolder</c>, and adds <see cref="IHolders"/>.</summary>
     /// <param name="services">The service collection. Also call <c>AddNodeGroups</c> on it.</param>
     /// <returns>The same service collection.</returns>
     /// <remarks>A request that reaches another instance travels to the right one in the cluster's connections. Keep
@@ -43,48 +43,51 @@ public static class NodeGroupsRoutingExtensions
     /// <param name="builder">An endpoint or a group of endpoints.</param>
     /// <param name="key">The key, with the names of route values in braces, such as <c>jobs/{id}</c>. A value that is an
     /// integer or a GUID is inserted as <c>$"{id}"</c> would insert it.</param>
+    /// <param name="keepKey">Whether the instance keeps the key after its last request, until it shuts down. Use this
+    /// for state that stays in memory between requests. Hubs and Blazor always keep their keys.</param>
     /// <returns>The same builder.</returns>
     /// <remarks>The application needs <see cref="AddNodeGroupsRouting"/>. Its startup fails if the key names a value that
-    /// the route does not have, or if the endpoint is a hub or a gRPC method.</remarks>
+    /// the route does not have, or if the endpoint is a gRPC method or can match no request.</remarks>
     /// <exception cref="ArgumentException">The key is empty, or its braces do not enclose plain names.</exception>
-    public static TBuilder RouteToHolder<TBuilder>(this TBuilder builder, string key)
+    public static TBuilder RouteToHolder<TBuilder>(this TBuilder builder, string key, bool keepKey = false)
         where TBuilder : IEndpointConventionBuilder
     {
         ArgumentNullException.ThrowIfNull(builder);
         ArgumentException.ThrowIfNullOrEmpty(key);
-        string[] parts = KeyTemplate.Split(key);
+        KeyTemplate template = new(key);
+        KeyConvention convention = new(template.Format, keepKey);
 
-        // The last step sees the handler's parameters. There, an endpoint comes before its groups.
+        // The last step sees the handler's parameters.
         builder.Finally(endpoint =>
         {
-            ThrowIfNotRoutable(endpoint);
-            if (!endpoint.Metadata.OfType<KeyTemplate>().Any())
+            if (convention.TryApply(endpoint))
             {
-                endpoint.Metadata.Add(new KeyTemplate(parts, endpoint));
+                template.Check(endpoint);
             }
         });
         return builder;
     }
 
-    private static void ThrowIfNotRoutable(EndpointBuilder endpoint)
+    /// <summary>Runs each request of an endpoint on the instance that holds the key that a function returns.</summary>
+    /// <typeparam name="TBuilder">The builder's type.</typeparam>
+    /// <param name="builder">An endpoint or a group of endpoints, such as a hub or all controllers.</param>
+    /// <param name="key">Returns the key of a request, or null to run the request where it arrives. It runs before
+    /// authentication and on two instances, so it must depend only on the path, the query and the headers. Route values
+    /// that are integers or GUIDs have their usual spelling. If it throws, the request fails as it would in the
+    /// endpoint.</param>
+    /// <param name="keepKey">Whether the instance keeps the key after its last request, until it shuts down. Use this
+    /// for state that stays in memory between requests. Hubs and Blazor always keep their keys.</param>
+    /// <returns>The same builder.</returns>
+    /// <remarks>The application needs <see cref="AddNodeGroupsRouting"/>. Its startup fails if the endpoint is a gRPC
+    /// method or can match no request.</remarks>
+    public static TBuilder RouteToHolder<TBuilder>(
+        this TBuilder builder, Func<HttpContext, string?> key, bool keepKey = false)
+        where TBuilder : IEndpointConventionBuilder
     {
-        string? obstacle = null;
-        if (endpoint.ApplicationServices.GetService<RoutingParts>() is null)
-        {
-            obstacle = "routing is not registered. Add the line builder.Services.AddNodeGroupsRouting();";
-        }
-        else if (endpoint.Metadata.OfType<HubMetadata>().Any())
-        {
-            obstacle = "it is a hub, whose requests go to the instance of their connection. Map the hub without a key.";
-        }
-        else if (endpoint.Metadata.Any(static item => item.GetType().Name == "GrpcMethodMetadata"))
-        {
-            obstacle = "gRPC needs trailers, which forwarded requests do not support.";
-        }
-
-        if (obstacle is not null)
-        {
-            throw new InvalidOperationException($"RouteToHolder cannot route '{endpoint.DisplayName}', because {obstacle}");
-        }
+        ArgumentNullException.ThrowIfNull(builder);
+        ArgumentNullException.ThrowIfNull(key);
+        KeyConvention convention = new(key, keepKey);
+        builder.Finally(endpoint => convention.TryApply(endpoint));
+        return builder;
     }
 }

@@ -208,6 +208,21 @@ public sealed class ClusterPageTests : BrowserFixture
     }
 
     [Test]
+    public async Task Row_should_count_the_routed_keys_of_its_member()
+    {
+        await using WebNode web =
+            await WebNode.StartAsync(new(), configure: static services => services.AddNodeGroupsRouting());
+        IHolders holders = web.Services.GetRequiredService<IHolders>();
+        using IKeyHold? first = await holders.TryHoldAsync("a");
+        using IKeyHold? second = await holders.TryHoldAsync("b");
+        IPage page = await OpenAsync(web);
+
+        await page.Locator("#members button").First.ClickAsync();
+
+        await Expect(page.Locator("dt:text-is('Routed keys') + dd")).ToHaveTextAsync("2");
+    }
+
+    [Test]
     public async Task A_thousand_members_should_stay_usable_on_a_phone()
     {
         await using WebNode web = await StartFakeAsync(ReportingNode.Report(1_000, "orders"));

@@ -30,6 +30,7 @@ internal static class EventIds
     public const int EndpointNotRouted = 1853;
     public const int KeyLost = 1854;
     public const int KeysAbandoned = 1855;
+    public const int KeyEvicted = 1858;
     public const int CacheCleared = 1900;
     public const int CacheNotHandedOver = 1961;
     public const int CacheLateAnswer = 1967;

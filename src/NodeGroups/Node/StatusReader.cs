@@ -42,6 +42,7 @@ internal static class StatusReader
             Refusals = node.Context.Transport.Refusals,
             DataFolderProblem = node.Values.Store?.Problem,
             RejectedSettings = node.Values.Report.RejectedSettings,
+            HeldKeys = node.Context.CountHeldKeys?.Invoke() ?? 0,
             FailingWork = node.Context.OwnedWork.FindFailing(),
             SlowMembers = [.. node.Measured.SlowMembers],
             Totals = node.Measured.ReadTotals(used, total),

@@ -91,6 +91,85 @@ internal sealed class ForwardingOnKestrelTests
     }
 
     [Test]
+    public async Task Lost_key_should_cut_a_hub_connection_on_its_own_instance(
+        [Values(HttpTransportType.WebSockets, HttpTransportType.ServerSentEvents)] HttpTransportType transport)
+    {
+        await using KestrelPair pair = await KestrelPair.StartAsync(
+            static web => web.MapHub<RoutedApp.NameHub>("/hub").RouteToHolder("jobs/1"));
+        await using HubConnection hub =
+            new HubConnectionBuilder().WithUrl(KestrelPair.UrlOf(pair.Holder, "/hub"), transport).Build();
+        TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        hub.Closed += _ => Task.FromResult(closed.TrySetResult());
+        await hub.StartAsync();
+
+        pair.Holder.Services.GetRequiredService<Routing.RoutingParts>().Holders.Protocol!.Close();
+
+        await Assert.ThatAsync(() => closed.Task, Throws.Nothing);
+    }
+
+    [Test]
+    public async Task Client_that_closes_its_connection_during_an_upload_should_cause_no_error()
+    {
+        using SemaphoreSlim steps = new(0);
+        await using KestrelPair pair =
+            await KestrelPair.StartAsync(web => RoutedApp.Map(web).MapPost("/slow", async (HttpContext http) =>
+        {
+            http.Response.OnCompleted(() => Task.FromResult(steps.Release()));
+            await http.Request.Body.ReadExactlyAsync(new byte[1]);
+            steps.Release();
+            await http.Request.Body.CopyToAsync(Stream.Null);
+        }));
+
+        for (int i = 0; i < 20; i++)
+        {
+            using TcpClient client = new();
+            await client.ConnectAsync(IPAddress.Loopback, KestrelPair.UrlOf(pair.Entry, "/").Port);
+            await client.GetStream()
+                .WriteAsync("POST /jobs/1/slow HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\nx"u8.ToArray());
+            await steps.WaitAsync();
+            client.Client.Shutdown(SocketShutdown.Send);
+            await steps.WaitAsync();
+        }
+
+        Assert.That(pair.Holder.Services.GetFakeLogCollector().GetSnapshot()
+            .Where(static entry => entry.Level == LogLevel.Error), Is.Empty);
+    }
+
+    /// <remarks>Without the cut, the shutdown would outlast the test's time limit.</remarks>
+    [Test]
+    public async Task Stopping_entry_should_cut_a_request_that_its_middleware_cancels()
+    {
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using KestrelPair pair = await KestrelPair.StartAsync(
+            web =>
+            {
+                web.Use(async (http, next) =>
+                {
+                    using CancellationTokenSource either =
+                        CancellationTokenSource.CreateLinkedTokenSource(
+                            http.RequestAborted, web.Lifetime.ApplicationStopping);
+                    http.RequestAborted = either.Token;
+                    await next(http);
+                });
+                web.UseRouting();
+                RoutedApp.Map(web).MapGet("/poll", (CancellationToken aborted) =>
+                {
+                    started.SetResult();
+                    return Task.Delay(Timeout.Infinite, aborted);
+                });
+            },
+            static services => services.Configure<Microsoft.Extensions.Hosting.HostOptions>(
+                static host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan));
+        Task<HttpResponseMessage> poll = pair.Client.GetAsync(KestrelPair.UrlOf(pair.Entry, "/jobs/1/poll"));
+        await started.Task;
+
+        await pair.Entry.StopAsync();
+
+        using HttpResponseMessage response = await poll;
+        Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.BadGateway));
+    }
+
+    [Test]
     public async Task Answer_during_an_upload_should_keep_the_connection()
     {
         await using KestrelPair pair = await KestrelPair.StartAsync(static web => RoutedApp.Map(web).MapPost(

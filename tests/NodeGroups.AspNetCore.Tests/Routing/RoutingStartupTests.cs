@@ -27,8 +27,29 @@ internal sealed class RoutingStartupTests
         static web => web.MapGet("/jobs/{id}", static () => "").RouteToHolder("jobs/{job}"), "'{job}' in its key, but the route '/jobs/{id}'");
 
     [Test]
-    public Task Hub_with_a_key_should_be_refused() => AssertFailsAsync(
-        static web => web.MapGroup("/rooms/{id}").RouteToHolder("rooms/{id}").MapHub<RoutedApp.NameHub>("/hub"), "it is a hub");
+    public Task Conventional_route_for_an_action_with_a_route_attribute_should_be_refused() => AssertFailsAsync(
+        static web => web.MapControllerRoute("rooms", "api/rooms/{id}", new { controller = "Rooms", action = "Read" })
+            .RouteToHolder("rooms/{id}"),
+        "app.MapControllers().RouteToHolder(http =>");
+
+    [Test]
+    public Task Fallback_to_a_page_should_be_refused() => AssertFailsAsync(
+        static web => web.MapFallbackToPage("/Basket").RouteToHolder("board"), "Route that page or controller.");
+
+    [Test]
+    public async Task Blazor_with_a_key_but_without_routing_should_name_the_missing_line()
+    {
+        WebApplicationBuilder builder = CreateBuilder([]);
+        builder.Services.AddRazorComponents();
+        await using WebApplication web = builder.Build();
+        web.UseAntiforgery();
+        web.MapRazorComponents<TemplatePages.Home>().RouteToHolder("board");
+        await web.StartAsync();
+
+        await Assert.ThatAsync(
+            () => web.GetTestClient().GetStringAsync("/"),
+            Throws.InvalidOperationException.With.Message.Contains("AddNodeGroupsRouting()"));
+    }
 
     [Test]
     public Task Grpc_method_should_be_refused() => AssertFailsAsync(
@@ -76,6 +97,7 @@ internal sealed class RoutingStartupTests
     [TestCase("scheme hub", false)]
     [TestCase("scheme routing authorization", false)]
     [TestCase("routing authorization hub", false)]
+    [TestCase("scheme second routing authorization hub", false)]
     public async Task Startup_should_fail_only_if_the_framework_authenticates_before_routing(string lines, bool fails)
     {
         WebApplicationBuilder builder = CreateBuilder([]);
@@ -83,6 +105,9 @@ internal sealed class RoutingStartupTests
         RoutedApp.AddServices(builder.Services.AddAuthorization().AddAuthentication().Services);
         _ = lines.Contains("scheme", StringComparison.Ordinal)
             ? builder.Services.AddAuthentication().AddCookie()
+            : null;
+        _ = lines.Contains("second", StringComparison.Ordinal)
+            ? builder.Services.AddAuthentication().AddCookie("second")
             : null;
         _ = lines.Contains("filter", StringComparison.Ordinal)
             ? builder.Services.AddTransient<IStartupFilter, AuthenticationFilter>()
@@ -122,6 +147,7 @@ internal sealed class RoutingStartupTests
         WebApplicationBuilder builder = CreateBuilder(args);
         builder.Services.AddNodeGroups(static options => options.TransportFactory = new InMemoryNetwork());
         RoutedApp.AddServices(builder.Services);
+        builder.Services.AddRazorPages().AddApplicationPart(typeof(TemplatePages.Home).Assembly);
         await using WebApplication web = builder.Build();
         map(web);
 

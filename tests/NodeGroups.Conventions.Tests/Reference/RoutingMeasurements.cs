@@ -16,6 +16,7 @@ internal static class RoutingMeasurements
         object diagnostics = parts.GetProperty("Diagnostics")!.GetValue(host.Services.GetRequiredService(parts))!;
         diagnostics.GetType().GetMethod("OnUnavailable")!.Invoke(diagnostics, [""]);
         diagnostics.GetType().GetMethod("OnKeyLost")!.Invoke(diagnostics, []);
+        diagnostics.GetType().GetMethod("OnKeyEvicted")!.Invoke(diagnostics, []);
         recorder.Observe();
         await host.StopAsync();
     }

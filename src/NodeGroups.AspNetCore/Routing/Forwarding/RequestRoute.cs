@@ -9,7 +9,6 @@ namespace NodeGroups.Routing;
 /// <param name="arrival">The request before any middleware; null if another instance has forwarded it.</param>
 internal sealed class RequestRoute(Arrival? arrival)
 {
-    private KeyPin? _pin;
     private CancellationTokenRegistration _cutIfLost;
 
     public Arrival? Arrival => arrival;
@@ -20,7 +19,7 @@ internal sealed class RequestRoute(Arrival? arrival)
     /// error pages.</summary>
     public Endpoint? Endpoint { get; set; }
 
-    /// <summary>Gets or sets the request's key; null for a hub.</summary>
+    /// <summary>Gets or sets the request's key; null for none.</summary>
     public string? Key { get; set; }
 
     /// <summary>Gets or sets whether this instance refuses a forwarded request.</summary>
@@ -32,30 +31,40 @@ internal sealed class RequestRoute(Arrival? arrival)
     /// <summary>Gets or sets the status with which this instance answers in place of the application.</summary>
     public int? FailureStatus { get; set; }
 
+    /// <summary>Gets or sets what runs here in place of the endpoint's handler, after the endpoint's
+    /// middleware.</summary>
+    public RequestDelegate? Substitute { get; set; }
+
+    /// <summary>Gets the pin of the request's key; null for none.</summary>
+    public KeyPin? Pin { get; private set; }
+
     /// <summary>Returns whether a request has run already, and is now matched with an error page.</summary>
     public static bool IsErrorPage(IFeatureCollection features) =>
         features.Get<IExceptionHandlerFeature>() is not null || features.Get<IStatusCodeReExecuteFeature>() is not null;
 
-    /// <summary>Keeps a key here until <see cref="ReleaseKey"/>.</summary>
-    /// <remarks>A socket or an event stream whose key is lost would wait for commands that go elsewhere. So it is cut,
-    /// and its client reconnects to the new holder.</remarks>
-    public void KeepKey(KeyPin pin, HttpContext http)
+    /// <summary>Pins a key until <see cref="ReleaseKey"/>.</summary>
+    /// <remarks>A socket, an event stream or a hub's long poll whose key is lost would wait for commands that go
+    /// elsewhere. So it is cut, and its client reconnects to the new holder.</remarks>
+    public void PinKey(KeyPin pin, HttpContext http, bool isOfConnection = false)
     {
-        _pin = pin;
-        _cutIfLost = pin.Lost.UnsafeRegister(
-            static state =>
+        Pin = pin;
+        _cutIfLost = pin.Lost.UnsafeRegister(isOfConnection ? Cut : CutIfStreaming, http);
+
+        static void Cut(object? http) => ((HttpContext)http!).Abort();
+
+        static void CutIfStreaming(object? http)
+        {
+            if (((HttpContext)http!).Response.HasStarted)
             {
-                if (state is HttpContext { Response.HasStarted: true } streaming)
-                {
-                    streaming.Abort();
-                }
-            },
-            http);
+                Cut(http);
+            }
+        }
     }
 
     public void ReleaseKey()
     {
         _cutIfLost.Dispose();
-        _pin?.Dispose();
+        Pin?.Dispose();
+        Pin = null;
     }
 }

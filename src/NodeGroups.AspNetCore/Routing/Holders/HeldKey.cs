@@ -15,12 +15,13 @@ internal enum PinKind
     Hold,
 }
 
-/// <summary>A key that this instance holds, from its grant until its last pin is disposed or it is lost. The lock of
+/// <summary>A key that this instance holds, from its grant until it is released or lost. The lock of
 /// <see cref="HolderProtocol"/> guards it.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives the key.")]
 internal sealed class HeldKey(KeyHash hash, Member owner, TimeSpan since)
 {
-    private readonly CancellationTokenSource _lost = new();
+    /// <summary>Null without pins, so that an idle key takes little memory.</summary>
+    private CancellationTokenSource? _lost;
     private int _pins;
     private int _requests;
 
@@ -38,19 +39,28 @@ internal sealed class HeldKey(KeyHash hash, Member owner, TimeSpan since)
 
     public bool IsPinned => _pins > 0;
 
-    public CancellationToken Lost => _lost.Token;
+    /// <summary>Gets or sets whether the key stays here after its last pin.</summary>
+    public bool IsKept { get; set; }
+
+    /// <summary>Gets or sets from when a kept key without pins is idle. That is in the future while a hub connection
+    /// may be between two requests.</summary>
+    public TimeSpan IdleFrom { get; set; }
+
+    /// <summary>Gets the token of a pinned key.</summary>
+    public CancellationToken Lost => _lost!.Token;
 
     /// <param name="kind">The kind of pin.</param>
     /// <param name="change">1 to add a pin, and -1 to remove one.</param>
     public void CountPin(PinKind kind, int change)
     {
         _pins += change;
+        _lost = IsPinned ? _lost ?? new CancellationTokenSource() : null;
         _requests += kind == PinKind.Request ? change : 0;
         HasHold = kind == PinKind.Hold ? change > 0 : HasHold;
     }
 
     /// <summary>Cancels <see cref="Lost"/>. The application's callbacks run on another thread.</summary>
-    public void OnLost() => _ = _lost.CancelAsync();
+    public void OnLost() => _ = _lost?.CancelAsync();
 }
 
 /// <summary>Keeps a key on this instance until it is disposed.</summary>
@@ -60,7 +70,10 @@ internal sealed class KeyPin(HolderProtocol protocol, HeldKey key, PinKind kind)
 
     public HeldKey Key => key;
 
-    public CancellationToken Lost => key.Lost;
+    public CancellationToken Lost { get; } = key.Lost;
+
+    /// <inheritdoc cref="HolderProtocol.Keep"/>
+    public void Keep(TimeSpan inUseFor) => protocol.Keep(key, inUseFor);
 
     public void Dispose()
     {

@@ -23,7 +23,7 @@ internal sealed class HolderChannel : IChannelReceiver, IThreadPoolWorkItem, IDi
     {
         (_node, _time) = (node, time);
         _loops = new LoopGuard(time, diagnostics.OnLoopFailed);
-        Protocol = new HolderProtocol(node.Id, Enqueue, limits, time, diagnostics.OnKeyLost);
+        Protocol = new HolderProtocol(node.Id, Enqueue, limits, time, diagnostics);
     }
 
     public HolderProtocol Protocol { get; }

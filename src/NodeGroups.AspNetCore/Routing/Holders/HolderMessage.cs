@@ -22,7 +22,7 @@ internal enum HolderMessageKind : byte
     /// <summary>Requests a <see cref="Found"/> from a key's holder, because its owner is late.</summary>
     Search = 6,
 
-    /// <summary>Like <see cref="Search"/>, but a holder that only runs requests for the key stays silent.</summary>
+    /// <summary>Like <see cref="Search"/>, but only a holder with a hold or a kept key answers.</summary>
     HoldSearch = 7,
     Found = 8,
 }

@@ -8,9 +8,10 @@ namespace NodeGroups.Routing;
 /// <param name="send">Queues a message for another instance, without calling back.</param>
 /// <param name="limits">The limits.</param>
 /// <param name="time">The clock.</param>
-/// <param name="onLost">Runs for each key that is lost to another holder.</param>
+/// <param name="diagnostics">Records the keys that are lost or evicted.</param>
 internal sealed class HolderProtocol(
-    NodeId self, Action<Member, HolderMessage> send, RoutingLimits limits, TimeProvider time, Action onLost)
+    NodeId self, Action<Member, HolderMessage> send, RoutingLimits limits, TimeProvider time,
+    RoutingDiagnostics diagnostics)
 {
     /// <summary>A page of this many keys fits into one batch of the channel.</summary>
     private const int KeysPerPage = 2048;
@@ -22,6 +23,7 @@ internal sealed class HolderProtocol(
     private readonly long _origin = time.GetTimestamp();
     private readonly KeyDirectory _directory = new(self);
     private readonly Dictionary<KeyHash, HeldKey> _held = [];
+    private readonly KeptKeys _kept = new();
     private readonly Dictionary<KeyHash, KeyQuery> _queries = [];
     private readonly Dictionary<long, KeySearch> _searches = [];
 
@@ -37,6 +39,7 @@ internal sealed class HolderProtocol(
     private TimeSpan _now;
     private long _lastQuery;
     private bool _isInDoubt;
+    private bool _isStopping;
     private bool _isClosed;
 
     public int HeldCount => _held.Count;
@@ -56,6 +59,21 @@ internal sealed class HolderProtocol(
         }
     }
 
+    /// <summary>Releases the kept keys that have no pin, and keeps no further ones.</summary>
+    public void StopKeeping()
+    {
+        lock (_lock)
+        {
+            _isStopping = true;
+            if (Enter() && _kept.TakeAll() is [_, ..] released)
+            {
+                // An epoch's reports replace all keys of this instance with a few messages.
+                Array.ForEach(released, key => _held.Remove(key.Hash));
+                StartEpoch(_view!, trustsPast: true);
+            }
+        }
+    }
+
     /// <summary>Gives up all keys.</summary>
     /// <returns>The number of keys that were still held.</returns>
     public int Close()
@@ -70,6 +88,7 @@ internal sealed class HolderProtocol(
             }
 
             _held.Clear();
+            _kept.TakeAll();
             WithdrawQueries(owner: null);
             return count;
         }
@@ -133,7 +152,7 @@ internal sealed class HolderProtocol(
     /// <param name="query">The query, which the caller must pass to <see cref="EndQuery"/>; null if there is a pin, or
     /// if the caller has to try again later.</param>
     /// <exception cref="ObjectDisposedException">This instance has stopped.</exception>
-    /// <exception cref="InvalidOperationException">This instance holds as many keys as it may.</exception>
+    /// <exception cref="InvalidOperationException">This instance has as many keys in use as it may.</exception>
     public KeyPin? TryPinOrQuery(KeyHash key, PinKind kind, bool mustBeInUse, out KeyQuery? query)
     {
         query = null;
@@ -163,6 +182,28 @@ internal sealed class HolderProtocol(
             return isUsable && _held.TryGetValue(key, out HeldKey? held) && (held.IsInLastingUse || !mustBeInUse)
                 ? Pin(held, kind)
                 : null;
+        }
+    }
+
+    /// <summary>Returns whether this instance has a key that it may not serve yet, because it has stalled.</summary>
+    public bool IsInDoubt(KeyHash key)
+    {
+        lock (_lock)
+        {
+            return _isInDoubt && _held.ContainsKey(key);
+        }
+    }
+
+    /// <summary>Keeps a pinned key here after its last pin, until the shutdown or the limit of keys.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="inUseFor">How long the key does not count as idle.</param>
+    public void Keep(HeldKey key, TimeSpan inUseFor)
+    {
+        lock (_lock)
+        {
+            Enter();
+            key.IsKept = true;
+            key.IdleFrom = key.IdleFrom > _now + inUseFor ? key.IdleFrom : _now + inUseFor;
         }
     }
 
@@ -225,10 +266,18 @@ internal sealed class HolderProtocol(
         lock (_lock)
         {
             key.CountPin(kind, -1);
-            if (!key.IsPinned && _held.GetValueOrDefault(key.Hash) == key)
+            if (key.IsPinned || _held.GetValueOrDefault(key.Hash) != key)
             {
-                _held.Remove(key.Hash);
-                Send(key.Owner, new HolderMessage(HolderMessageKind.Release, _view!.Hash) { Key = key.Hash });
+                return;
+            }
+
+            if (key.IsKept && !_isStopping)
+            {
+                _kept.Add(key, time.GetElapsedTime(_origin));
+            }
+            else
+            {
+                Release(key);
             }
         }
     }
@@ -250,8 +299,19 @@ internal sealed class HolderProtocol(
 
     private KeyPin Pin(HeldKey key, PinKind kind)
     {
+        if (key is { IsKept: true, IsPinned: false })
+        {
+            _kept.Remove(key);
+        }
+
         key.CountPin(kind, 1);
         return new KeyPin(this, key, kind);
+    }
+
+    private void Release(HeldKey key)
+    {
+        _held.Remove(key.Hash);
+        Send(key.Owner, new HolderMessage(HolderMessageKind.Release, _view!.Hash) { Key = key.Hash });
     }
 
     private KeyQuery JoinQuery(KeyHash key)
@@ -264,8 +324,9 @@ internal sealed class HolderProtocol(
 
         if (_held.Count + _queries.Count >= limits.Keys)
         {
-            throw new InvalidOperationException(
-                $"This instance holds {limits.Keys} keys, which is the limit. Dispose the holds of idle keys.");
+            Release(_kept.TakeOldest(_now) ?? throw new InvalidOperationException(
+                $"This instance has {limits.Keys} keys in use, which is the limit. Dispose the holds of idle keys."));
+            diagnostics.OnKeyEvicted();
         }
 
         query = _queries[key] = new KeyQuery(++_lastQuery, _view!.FindOwner(key)) { Callers = 1 };
@@ -335,7 +396,8 @@ internal sealed class HolderProtocol(
                 OnReply(message);
                 break;
             case HolderMessageKind.Search when _held.ContainsKey(message.Key):
-            case HolderMessageKind.HoldSearch when _held.GetValueOrDefault(message.Key) is { HasHold: true }:
+            case HolderMessageKind.HoldSearch when _held.GetValueOrDefault(
+                message.Key) is { HasHold: true } or { IsKept: true }:
                 Send(sender, message with { Kind = HolderMessageKind.Found });
                 break;
             case HolderMessageKind.Found:
@@ -352,7 +414,8 @@ internal sealed class HolderProtocol(
                 break;
             case HolderMessageKind.Lose when isSameView && _held.Remove(message.Key, out HeldKey? lost):
                 lost.OnLost();
-                onLost();
+                _kept.Remove(lost);
+                diagnostics.OnKeyLost();
                 break;
         }
     }

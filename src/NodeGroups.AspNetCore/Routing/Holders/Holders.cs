@@ -53,6 +53,22 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
         return Protocol?.TryPin(key, isStopping ? PinKind.Brief : PinKind.Request, mustBeInUse: isStopping);
     }
 
+    /// <summary>Pins a key that is here, and waits while a stall has put it in doubt.</summary>
+    public async ValueTask<KeyPin?> PinIfHereAsync(KeyHash key, CancellationToken cancellationToken)
+    {
+        long started = time.GetTimestamp();
+        KeyPin? pin;
+        while ((pin = TryPin(key)) is null && Protocol?.IsInDoubt(key) == true
+            && time.GetElapsedTime(started) < Timeout && !cancellationToken.IsCancellationRequested)
+        {
+            await Task.Delay(RetryDelay, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        // The doubt can end between the two checks.
+        return pin ?? TryPin(key);
+    }
+
     /// <summary>Pins a key that is here or free, and otherwise finds its holder.</summary>
     /// <param name="key">The key.</param>
     /// <param name="isRequest">Whether the pin is for a routed request.</param>
@@ -138,7 +154,7 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
     }
 
     /// <summary>Waits until the requests end that keep a key on another instance, and pins the key.</summary>
-    /// <returns>Null if that instance has a hold, or if the requests take too long.</returns>
+    /// <returns>Null if that instance has a hold or keeps the key, or if the requests take too long.</returns>
     private async ValueTask<KeyPin?> WaitForRequestsAsync(
         KeyHash key, NodeId holder, CancellationToken cancellationToken)
     {

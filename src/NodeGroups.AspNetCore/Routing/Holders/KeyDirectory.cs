@@ -10,9 +10,8 @@ internal sealed class KeyDirectory(NodeId self)
     private const int RememberedViewsLimit = 16;
 
     /// <summary>How long an owner waits for equal views, and for the reports of new members. After that, one slow
-    /// member
-    /// is the cause, and must not block the keys of all others. The wait protects only the end of a partition, during
-    /// which a key can have two holders anyway.</summary>
+    /// member is the cause, and must not block the keys of all others. The wait protects only the end of a partition,
+    /// during which a key can have two holders anyway.</summary>
     private static readonly TimeSpan s_settlingTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<KeyHash, Entry> _entries = [];

@@ -23,8 +23,22 @@ internal sealed class RequestRouter(
     private readonly HolderCache _cache = new(time);
 
     /// <returns>Whether the request runs here. If not, the route says what to do instead.</returns>
-    public ValueTask<bool> RouteAsync(HttpContext http, RequestRoute route, Endpoint endpoint) =>
-        route.Key is { } key ? RouteByKeyAsync(http, route, KeyHash.Of(key)) : RouteHubAsync(http, route, endpoint);
+    public ValueTask<bool> RouteAsync(HttpContext http, RequestRoute route, Endpoint endpoint)
+    {
+        bool hasToken = HubRoutes.HasToken(http.Request, endpoint);
+        if (route.Key is null)
+        {
+            return RouteWithoutKeyAsync(http, route, endpoint, hasToken);
+        }
+
+        KeyHash key = KeyHash.Of(route.Key);
+        if (hasToken)
+        {
+            return RouteToConnectionAsync(http, route, endpoint, key);
+        }
+
+        return HubRoutes.IsHub(endpoint) ? PlaceConnectionAsync(http, route, key) : RouteByKeyAsync(http, route, key);
+    }
 
     private static bool Refuse(RequestRoute route)
     {
@@ -44,9 +58,9 @@ internal sealed class RequestRouter(
         return named.FirstOrDefault(instance => instance == node.Id || forwarder.CanReach(instance), NodeId.None);
     }
 
-    private async ValueTask<bool> RouteHubAsync(HttpContext http, RequestRoute route, Endpoint endpoint)
+    private async ValueTask<bool> RouteWithoutKeyAsync(
+        HttpContext http, RequestRoute route, Endpoint endpoint, bool hasToken)
     {
-        bool hasToken = HubRoutes.HasToken(http.Request, endpoint);
         NodeId instance = FindInstance(http.Request, endpoint, hasToken);
         if (instance == node.Id && hasToken)
         {
@@ -66,11 +80,57 @@ internal sealed class RequestRouter(
         return instance.IsNone || !await forwarder.TryForwardAsync(http, route, instance, isEndless).ConfigureAwait(false);
     }
 
+    /// <summary>Routes a hub's negotiation, or the socket of a client that skips it.</summary>
+    /// <remarks>At a shutdown, SignalR closes only the connections that it has then. A later one would keep its key
+    /// from the clients that reconnect.</remarks>
+    private async ValueTask<bool> PlaceConnectionAsync(HttpContext http, RequestRoute route, KeyHash key)
+    {
+        bool runsHere = await RouteByKeyAsync(http, route, key).ConfigureAwait(false);
+        if (!runsHere || !stopping.IsCancellationRequested)
+        {
+            return runsHere;
+        }
+
+        route.ReleaseKey();
+        route.FailureStatus = StatusCodes.Status503ServiceUnavailable;
+        return route.IsForwarded && Refuse(route);
+    }
+
+    /// <summary>Routes a later request of a hub connection by its token. It never takes the key, so a connection whose
+    /// key has moved is unknown here, and its client negotiates again.</summary>
+    private async ValueTask<bool> RouteToConnectionAsync(
+        HttpContext http, RequestRoute route, Endpoint endpoint, KeyHash key)
+    {
+        if (!await RouteWithoutKeyAsync(http, route, endpoint, hasToken: true).ConfigureAwait(false))
+        {
+            return false;
+        }
+
+        // These two only end a connection, so they need no key.
+        bool isLastPoll = stopping.IsCancellationRequested && HubRoutes.IsLongPoll(http.Request);
+        if (isLastPoll || HttpMethods.IsDelete(http.Request.Method))
+        {
+            return true;
+        }
+
+        bool mayRun = !stopping.IsCancellationRequested || HttpMethods.IsPost(http.Request.Method);
+        if (mayRun && await holders.PinIfHereAsync(key, http.RequestAborted).ConfigureAwait(false) is { } pin)
+        {
+            route.PinKey(pin, http, isOfConnection: true);
+        }
+        else
+        {
+            route.Substitute = Results.NotFound().ExecuteAsync;
+        }
+
+        return true;
+    }
+
     private async ValueTask<bool> RouteByKeyAsync(HttpContext http, RequestRoute route, KeyHash key)
     {
         if (holders.TryPin(key) is { } pin)
         {
-            route.KeepKey(pin, http);
+            route.PinKey(pin, http);
             return true;
         }
 
@@ -113,7 +173,7 @@ internal sealed class RequestRouter(
                 .ConfigureAwait(false);
             if (location.Pin is { } pin)
             {
-                route.KeepKey(pin, http);
+                route.PinKey(pin, http);
                 return true;
             }
 

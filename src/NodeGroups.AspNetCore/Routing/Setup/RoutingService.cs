@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using NodeGroups.Runtime;
 
 namespace NodeGroups.Routing;
 
@@ -36,6 +37,9 @@ internal sealed class RoutingService : IHostedService, IDisposable
         _keys = new HolderChannel(_parts.Node, _parts.Limits, _parts.Time, _parts.Diagnostics);
         _parts.Holders.Protocol = _keys.Protocol;
         await _keys.OpenAsync($"holders1.{application}", cancellationToken).ConfigureAwait(false);
+        _services.GetRequiredService<IHostApplicationLifetime>()
+            .ApplicationStopping.Register(_keys.Protocol.StopKeeping);
+        (_parts.Node as INodeInternals)?.Context.CountHeldKeys = () => _keys.Protocol.HeldCount;
     }
 
     public async Task StopAsync(CancellationToken cancellationToken)

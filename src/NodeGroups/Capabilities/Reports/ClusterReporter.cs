@@ -151,6 +151,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
         DropsPerSecond = sample?.RateOf(static totals => totals.MessagesDropped + totals.RumorsDropped),
         DataFolderProblem = sample?.Status.DataFolderProblem,
         RejectedSettings = sample?.Status.RejectedSettings ?? 0,
+        HeldKeys = sample?.Status.HeldKeys ?? 0,
         FailingWork = sample?.Status.FailingWork ?? [],
         IsSlow = slow.Contains(member.Id),
     };
