@@ -2,7 +2,7 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace Launching;
 
-/// <summary>A load balancer without sticky sessions. The sample LongJob uses it, too.</summary>
+/// <summary>A load balancer without sticky sessions. The samples LongJob and Rooms use it, too.</summary>
 internal static class Proxy
 {
     /// <summary>Starts the instances, and sends each request to the next one.</summary>
