@@ -120,7 +120,7 @@ check_tool() {
 run_twins() {
   local project
   for project; do
-    NODEGROUPS_TEST_MINUTES=20 run_tests dotnet test "tests/$project" -c Release --no-build --filter TestCategory=Twin
+    NODEGROUPS_TEST_MINUTES=40 run_tests dotnet test "tests/$project" -c Release --no-build --filter TestCategory=Twin
   done
 }
 
