@@ -49,7 +49,8 @@ internal sealed class Ward(Shop shop)
 
     public bool HadWrongClocks { get; private set; }
 
-    private bool HasSilentVictim => _excuses.HasFlag(Excuses.Silent);
+    /// <summary>Gets whether an instance of this round may have worked apart from the others.</summary>
+    public bool HasSilentVictim => _excuses.HasFlag(Excuses.Silent);
 
     public bool HadCutSince(TimeSpan time) => _cutEnd >= time;
 

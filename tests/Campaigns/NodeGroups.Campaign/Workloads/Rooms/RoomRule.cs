@@ -16,11 +16,15 @@ internal sealed class RoomRule(Shop shop)
     public IDisposable Enter(RoomServer server, HttpContext http, bool keepsKey)
     {
         Visit visit = new(this, (string)http.GetRouteValue("room")!, server, shop.Now);
+
+        // An instance that was apart may have taken a kept key, too. The older hold is then lost.
+        bool keptKeysStay = !shop.Ward.HasSilentVictim;
         if (_running.Find(other => Conflict(other, visit)) is { } running)
         {
             Report(visit, $"runs on {running.Server.Node.Name}");
         }
-        else if (_kept.GetValueOrDefault(visit.Room) is { Server.IsStopping: false } kept && Conflict(kept, visit))
+        else if (keptKeysStay && _kept.GetValueOrDefault(visit.Room) is { Server.IsStopping: false } kept
+            && Conflict(kept, visit))
         {
             Report(visit, $"is kept by {kept.Server.Node.Name}");
         }
