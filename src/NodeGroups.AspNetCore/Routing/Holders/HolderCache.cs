@@ -2,7 +2,7 @@ namespace NodeGroups.Routing;
 
 /// <summary>Remembers the holders of recent keys, so that most forwarded requests need no query. It is direct-mapped,
 /// so its size is fixed. Thread-safe.</summary>
-internal sealed class HolderCache(TimeProvider time)
+internal sealed class HolderCache(TimeProvider time, Holders holders)
 {
     private const int Slots = 8192;
 
@@ -12,8 +12,9 @@ internal sealed class HolderCache(TimeProvider time)
     private readonly Entry?[] _entries = new Entry?[Slots];
 
     /// <returns>None if the key is not cached.</returns>
-    public NodeId Find(KeyHash key, long now) =>
-        SlotOf(key) is { } entry && entry.Key == key && time.GetElapsedTime(entry.ConfirmedAt, now) < s_lifetime
+    /// <remarks>A holder that no search can find stays cached, or its keys would wait for a slow owner.</remarks>
+    public NodeId Find(KeyHash key, long now) => SlotOf(key) is { } entry && entry.Key == key
+        && (time.GetElapsedTime(entry.ConfirmedAt, now) < s_lifetime || holders.Protocol!.IgnoresSearches(entry.Holder))
             ? entry.Holder
             : NodeId.None;
 

@@ -35,6 +35,10 @@ internal readonly record struct ReportedKey(KeyHash Key, TimeSpan Age);
 /// <param name="View">The <see cref="HolderView.Hash"/> of the sender.</param>
 internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
 {
+    /// <summary>Gets the <see cref="Key"/> of a report whose sender answers searches. Version 0.1.3024 leaves it
+    /// empty.</summary>
+    public static KeyHash AnswersSearches { get; } = new(0, 1);
+
     public KeyHash Key { get; init; }
 
     /// <summary>Gets the number of a query or a search, or the sender's epoch in a report and its request.</summary>

@@ -30,6 +30,8 @@ internal sealed class HolderProtocol(
     /// <summary>The epoch of each member for which this instance has reported during its own current epoch.</summary>
     private readonly Dictionary<NodeId, long> _reportedEpochs = [];
 
+    private readonly HashSet<NodeId> _ignoringSearches = [];
+
     /// <summary>Null before <see cref="Start"/>, and after <see cref="Close"/>.</summary>
     private HolderView? _view;
 
@@ -217,6 +219,15 @@ internal sealed class HolderProtocol(
         }
     }
 
+    /// <summary>Returns whether a member has version 0.1.3024.</summary>
+    public bool IgnoresSearches(NodeId member)
+    {
+        lock (_lock)
+        {
+            return _ignoringSearches.Contains(member);
+        }
+    }
+
     public KeySearch CreateSearch(HolderMessageKind kind, KeyHash key)
     {
         lock (_lock)
@@ -339,6 +350,7 @@ internal sealed class HolderProtocol(
         _view = view;
         _directory.StartEpoch(view, trustsPast, _now);
         _reportedEpochs.Clear();
+        _ignoringSearches.RemoveWhere(member => !view.Contains(member));
         WithdrawQueries(owner: null);
         foreach (HeldKey key in _held.Values)
         {
@@ -384,6 +396,11 @@ internal sealed class HolderProtocol(
     {
         // The instance whose view changes last starts the exchange of reports, so other views can be ignored.
         bool isSameView = message.View == _view!.Hash;
+        if (message.Kind == HolderMessageKind.Report && message.Key != HolderMessage.AnswersSearches)
+        {
+            _ignoringSearches.Add(sender.Id);
+        }
+
         switch (message.Kind)
         {
             case HolderMessageKind.Query:
@@ -396,8 +413,8 @@ internal sealed class HolderProtocol(
                 OnReply(message);
                 break;
             case HolderMessageKind.Search when _held.ContainsKey(message.Key):
-            case HolderMessageKind.HoldSearch when _held.GetValueOrDefault(
-                message.Key) is { HasHold: true } or { IsKept: true }:
+            case HolderMessageKind.HoldSearch
+                when _held.GetValueOrDefault(message.Key) is { HasHold: true } or { IsKept: true }:
                 Send(sender, message with { Kind = HolderMessageKind.Found });
                 break;
             case HolderMessageKind.Found:
@@ -461,6 +478,7 @@ internal sealed class HolderProtocol(
         {
             Send(owner, new HolderMessage(HolderMessageKind.Report, _view!.Hash)
             {
+                Key = HolderMessage.AnswersSearches,
                 Number = _directory.Epoch,
                 RequestedEpoch = epoch,
                 Page = page,

@@ -154,13 +154,14 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
     }
 
     /// <summary>Waits until the requests end that keep a key on another instance, and pins the key.</summary>
-    /// <returns>Null if that instance has a hold or keeps the key, or if the requests take too long.</returns>
+    /// <returns>Null if that instance has a hold, keeps the key or cannot tell, or if the requests take too
+    /// long.</returns>
     private async ValueTask<KeyPin?> WaitForRequestsAsync(
         KeyHash key, NodeId holder, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
         using KeySearch search = Protocol!.CreateSearch(HolderMessageKind.HoldSearch, key);
-        while (time.GetElapsedTime(started) < s_holdTimeout)
+        while (time.GetElapsedTime(started) < s_holdTimeout && !Protocol.IgnoresSearches(holder))
         {
             Protocol.SendSearch(search, holder);
             await ((Task)search.Found.Task).WaitAsync(RetryDelay, time, cancellationToken)

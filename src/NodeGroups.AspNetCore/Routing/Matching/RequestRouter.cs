@@ -20,7 +20,7 @@ internal sealed class RequestRouter(
 {
     private const int ImmediateRetries = 4;
 
-    private readonly HolderCache _cache = new(time);
+    private readonly HolderCache _cache = new(time, holders);
 
     /// <returns>Whether the request runs here. If not, the route says what to do instead.</returns>
     public ValueTask<bool> RouteAsync(HttpContext http, RequestRoute route, Endpoint endpoint)
