@@ -37,6 +37,7 @@ internal sealed class KeyFunctionTests
     [TestCase($"/api/rooms/model/{Upper}", "holder")]
     [TestCase($"/api/rooms/property/{Upper}", "holder")]
     [TestCase($"/room-page/{Upper}", "holder")]
+    [TestCase($"/fallback/{Upper}", "holder")]
     [TestCase("/api/rooms", "entry")]
     public async Task Each_spelling_should_reach_the_holder(string path, string instance) =>
         Assert.That(await SendAsync(_pair.Entry, $"GET {path}"), Is.EqualTo((HttpStatusCode.OK, instance)));
@@ -73,6 +74,7 @@ internal sealed class KeyFunctionTests
             static page => page.Run(static http => NameInstanceAsync(http, static _ => Task.CompletedTask)));
         web.Use(NameInstanceAsync).UseAntiforgery();
         web.MapControllers().RouteToHolder(FindRoom);
+        web.MapFallbackToController("/fallback/{id}", nameof(RoomsController.Read), "Rooms");
         web.MapRazorPages().RouteToHolder("rooms/{id}");
         web.MapRazorComponents<Home>().AddInteractiveServerRenderMode().RouteToHolder(static _ => "board");
         web.MapGet("/spelling/{id:guid}", static (string id) => id).RouteToHolder(FindRoom);

@@ -21,13 +21,15 @@ internal sealed class RouteValueSpelling
 
     public RouteValueSpelling(EndpointBuilder endpoint)
     {
-        foreach (RoutePatternParameterPart parameter in (endpoint as RouteEndpointBuilder)?.RoutePattern.Parameters
-            ?? [])
+        // The route of a fallback is unknown here, and can supply any value.
+        RoutePattern? pattern = (endpoint as RouteEndpointBuilder)?.RoutePattern;
+        foreach (string name in pattern?.Parameters.Select(static parameter => parameter.Name)
+            ?? FindBoundValues(endpoint).Select(static bound => bound.Name))
         {
             string?[] constraints =
-                [.. parameter.ParameterPolicies.Select(static policy => policy.Content?.Split('(')[0])];
+                [.. pattern?.GetParameter(name)!.ParameterPolicies.Select(static one => one.Content?.Split('(')[0]) ?? []];
             Type? type = FindBoundValues(endpoint)
-                .FirstOrDefault(bound => parameter.Name.Equals(bound.Name, StringComparison.OrdinalIgnoreCase)).Type;
+                .FirstOrDefault(bound => name.Equals(bound.Name, StringComparison.OrdinalIgnoreCase)).Type;
             type = type is null ? null : Nullable.GetUnderlyingType(type) ?? type;
             bool isGuid = type == typeof(Guid) || constraints.Contains("guid", StringComparer.OrdinalIgnoreCase);
             bool hasIntegerType =
@@ -35,7 +37,7 @@ internal sealed class RouteValueSpelling
             if (isGuid || hasIntegerType
                 || constraints.Intersect(s_integerConstraints, StringComparer.OrdinalIgnoreCase).Any())
             {
-                _values.Add((parameter.Name, isGuid));
+                _values.Add((name, isGuid));
             }
         }
     }
