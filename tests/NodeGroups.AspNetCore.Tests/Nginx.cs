@@ -56,6 +56,8 @@ internal sealed class Nginx : IAsyncDisposable
             // It listens by now, and has its only worker, which the disposal must find.
             if (line.Contains("start worker process ", StringComparison.Ordinal))
             {
+                // It would block once its errors have filled the pipe.
+                _ = nginx._process.StandardError.BaseStream.CopyToAsync(Stream.Null);
                 return nginx;
             }
 

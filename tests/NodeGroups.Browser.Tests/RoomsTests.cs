@@ -16,17 +16,19 @@ public sealed class RoomsTests : BrowserFixture
           const kinds =
               [{ transport: 1 }, { transport: 1, skipNegotiation: true }, { transport: 2 }, { transport: 4 }, {}];
           const clients = kinds.map((options, index) => {
+            const log = [];
             const builder = new signalR.HubConnectionBuilder().withUrl(`rooms/${room}/hub`, { ...options })
+              .configureLogging({ log: (level, text) => level > 0 && log.push(text) > 30 && log.shift() })
               .withAutomaticReconnect(Array.from({ length: 60 }, (_, attempt) => attempt && 1000));
-            return { index, hub: (index === 4 ? builder.withStatefulReconnect() : builder).build(), cards: [] };
+            return { index, hub: (index === 4 ? builder.withStatefulReconnect() : builder).build(), cards: [], log };
           });
           clients.forEach(client => client.hub.on('Show', cards => client.cards = cards));
           clients.forEach(client => client.hub.onclose(error => client.error = `${error}`));
           await Promise.all(clients.map(client => client.hub.start()));
           window.checkRoom = async round => {
             const isMissing = client => kinds.some((_, index) => !client.cards.includes(10 * round + index));
-            for (const end =
-                Date.now() + 80000; clients.some(isMissing); await new Promise(next => setTimeout(next, 200))) {
+            const end = Date.now() + 80000;
+            for (; clients.some(isMissing); await new Promise(next => setTimeout(next, 200))) {
               const broken = clients.filter(client => client.error || (Date.now() > end && isMissing(client)));
               if (broken.length > 0) return JSON.stringify(broken.map(({ hub, ...client }) => [client, hub.state]));
               clients.forEach(client => client.hub.send('Vote', 10 * round + client.index).catch(() => {}));
