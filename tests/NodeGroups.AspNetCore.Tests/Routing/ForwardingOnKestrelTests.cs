@@ -114,7 +114,7 @@ internal sealed class ForwardingOnKestrelTests
         await using KestrelPair pair =
             await KestrelPair.StartAsync(web => RoutedApp.Map(web).MapPost("/slow", async (HttpContext http) =>
         {
-            http.Response.OnCompleted(() => Task.FromResult(steps.Release()));
+            http.Response.OnCompleted(() => Task.Run(() => { steps.Release(); }));
             await http.Request.Body.ReadExactlyAsync(new byte[1]);
             steps.Release();
             await http.Request.Body.CopyToAsync(Stream.Null);

@@ -161,7 +161,8 @@ internal sealed class KeptKeyTests
     /// <summary>Each room has a client of each transport. After each incident, they all count on one
     /// instance.</summary>
     /// <remarks>SignalR blocks a thread at a shutdown, so <c>RoomsTests</c> has the deployments. It has
-    /// random tokens and reads the real clock, so two runs of a seed differ, which <c>RunManyAsync</c> rejects.</remarks>
+    /// random tokens and reads the real clock, so two runs of a seed differ, which <c>RunManyAsync</c>
+    /// rejects.</remarks>
     [Test]
     public Task Clients_of_a_room_should_meet_after_scaling_and_kills([Range(1, 2)] int seed) => TestCluster.RunAsync(
         seed,

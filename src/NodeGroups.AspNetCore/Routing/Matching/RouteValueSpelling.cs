@@ -27,7 +27,8 @@ internal sealed class RouteValueSpelling
             ?? FindBoundValues(endpoint).Select(static bound => bound.Name))
         {
             string?[] constraints =
-                [.. pattern?.GetParameter(name)!.ParameterPolicies.Select(static one => one.Content?.Split('(')[0]) ?? []];
+                [.. pattern?.GetParameter(name)!.ParameterPolicies.Select(static one => one.Content?.Split('(')[0])
+                    ?? []];
             Type? type = FindBoundValues(endpoint)
                 .FirstOrDefault(bound => name.Equals(bound.Name, StringComparison.OrdinalIgnoreCase)).Type;
             type = type is null ? null : Nullable.GetUnderlyingType(type) ?? type;

@@ -30,7 +30,8 @@ internal sealed class RoomWorkload(IServiceProvider services, RoomServer rooms) 
     private RoomRule Rule => Shop.Share(() => new RoomRule(Shop));
 
     private Client[] Clients => Shop.Share<Client[]>(static () =>
-        [.. from room in Enumerable.Range(0, Rooms) from kind in Enum.GetValues<Transport>() select new Client(room, kind)]);
+        [.. from room in Enumerable.Range(0, Rooms) from kind in Enum.GetValues<Transport>() select new Client(
+            room, kind)]);
 
     public static void AddTo(IHostApplicationBuilder host, Shop _)
     {
@@ -70,7 +71,8 @@ internal sealed class RoomWorkload(IServiceProvider services, RoomServer rooms) 
     }
 
     public override async Task<string?> FindTroubleAsync() =>
-        await SendAsync("GET", $"/rooms/{Referee.Random.Next(Rooms)}") is (not StatusCodes.Status200OK and int status, _)
+        await SendAsync(
+            "GET", $"/rooms/{Referee.Random.Next(Rooms)}") is (not StatusCodes.Status200OK and int status, _)
             ? $"gets the status {status} for a room"
             : null;
 
