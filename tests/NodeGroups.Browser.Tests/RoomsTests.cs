@@ -9,22 +9,31 @@ namespace NodeGroups.Browser.Tests;
 /// <summary>What the users of samples/Rooms see, whose instances are real processes.</summary>
 public sealed class RoomsTests : BrowserFixture
 {
-    /// <summary>Connects a client of each kind to a room. Only SignalR's own reconnect restores a
-    /// connection. <c>checkRoom</c> waits until each client sees the new cards of all others.</summary>
+    /// <summary>Connects a client of each kind to a room. <c>checkRoom</c> waits until each client sees the new cards
+    /// of all others.</summary>
+    /// <remarks>SignalR's own reconnect restores a connection. It hangs if nginx fails a first long poll because it has
+    /// no instance, so only a client with that defect is replaced.</remarks>
     private const string Clients = """
         async room => {
           const kinds =
               [{ transport: 1 }, { transport: 1, skipNegotiation: true }, { transport: 2 }, { transport: 4 }, {}];
-          const clients = kinds.map((options, index) => {
-            const log = [];
-            const builder = new signalR.HubConnectionBuilder().withUrl(`rooms/${room}/hub`, { ...options })
-              .configureLogging({ log: (level, text) => level > 0 && log.push(text) > 30 && log.shift() })
+          const defect = 'was ignored because the connection is still in the connecting state';
+          const start = client => {
+            const log = (level, text) => {
+              if (level > 0 && client.log.push(text) > 30) client.log.shift();
+              if (client.index === 3 && text.includes(defect)) setTimeout(() => restart(client), 1000);
+            };
+            const builder = new signalR.HubConnectionBuilder().configureLogging({ log })
+              .withUrl(`rooms/${room}/hub`, { ...kinds[client.index] })
               .withAutomaticReconnect(Array.from({ length: 60 }, (_, attempt) => attempt && 1000));
-            return { index, hub: (index === 4 ? builder.withStatefulReconnect() : builder).build(), cards: [], log };
-          });
-          clients.forEach(client => client.hub.on('Show', cards => client.cards = cards));
-          clients.forEach(client => client.hub.onclose(error => client.error = `${error}`));
-          await Promise.all(clients.map(client => client.hub.start()));
+            client.hub = (client.index === 4 ? builder.withStatefulReconnect() : builder).build();
+            client.hub.on('Show', cards => { client.cards = cards; });
+            client.hub.onclose(error => client.error = `${error}`);
+            return client.hub.start();
+          };
+          const restart = client => start(client).catch(() => setTimeout(() => restart(client), 1000));
+          const clients = kinds.map((_, index) => ({ index, cards: [], log: [] }));
+          await Promise.all(clients.map(start));
           window.checkRoom = async round => {
             const isMissing = client => kinds.some((_, index) => !client.cards.includes(10 * round + index));
             const end = Date.now() + 80000;

@@ -122,6 +122,25 @@ internal sealed class KeptKeyTests
         Assert.That(await cluster.MeasureAsync(() => stopping), Is.LessThan(Seconds(1)));
     });
 
+    /// <remarks>SignalR's JavaScript client stops reconnecting if the first poll of a connection fails.</remarks>
+    [Test]
+    public Task Stopping_entry_should_answer_a_first_poll_and_cut_a_waiting_one() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        RoomFarm farm = await RoomFarm.StartAsync(cluster, 2);
+        (TestHost holder, TestHost entry) = (farm.Ready[0], farm.Ready[1]);
+        string poll = $"/rooms/a/hub?id={await NegotiateAsync(holder, "a")}";
+        using IKeyHold delaysShutdown = await entry.HoldAsync("job");
+        _ = cluster.StopAsync(entry);
+        await cluster.DelayAsync(Seconds(0.1));
+
+        Assert.That(await entry.GetAsync(poll), Is.Empty);
+
+        Task<string> waiting = entry.GetAsync(poll);
+        Assert.That(await cluster.MeasureAsync(() => waiting), Is.LessThan(Seconds(1.1)));
+        Assert.That(await waiting, Is.EqualTo("502"));
+    });
+
     [Test]
     public Task Stalled_holder_should_keep_its_connections([Values("socket", "polls")] string transport) =>
         TestCluster.RunAsync(1, transport, static async (cluster, transport) =>

@@ -7,8 +7,13 @@ namespace NodeGroups.Routing;
 /// <summary>Sends a request to another instance, and waits until its response starts. Thread-safe.</summary>
 /// <remarks>That happens during routing. After a refusal, the request can therefore still run on this instance, without
 /// passing the middleware before routing twice.</remarks>
-internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics diagnostics, CancellationToken stopping)
+internal sealed class RequestForwarder(
+    HopChannel channel, TimeProvider time, RoutingDiagnostics diagnostics, CancellationToken stopping)
 {
+    /// <summary>How long a shutdown waits for a response that may never come. The first long poll of a connection is
+    /// answered at once, and SignalR's JavaScript client stops reconnecting if that poll fails.</summary>
+    private static readonly TimeSpan s_shutdownGrace = TimeSpan.FromSeconds(1);
+
     /// <inheritdoc cref="HopChannel.CanReach"/>
     public bool CanReach(NodeId instance) => channel.CanReach(instance);
 
@@ -39,11 +44,7 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
         OutgoingRequest outgoing = route.Outgoing = new OutgoingRequest(http, route.Arrival!, hop, stopping);
         hop.OpenWindow(isForBody: !isEndless);
         hop.Flush();
-        if (isEndless)
-        {
-            outgoing.CutAtShutdown();
-        }
-
+        using CancellationTokenRegistration cut = isEndless ? CutAtShutdown(outgoing) : default;
         FrameKind reply = await outgoing.WaitForReplyAsync().ConfigureAwait(false);
         if (reply is FrameKind.Head or FrameKind.Upgrade)
         {
@@ -75,6 +76,9 @@ internal sealed class RequestForwarder(HopChannel channel, RoutingDiagnostics di
                 + "EnableBuffering."
             : null;
     }
+
+    private CancellationTokenRegistration CutAtShutdown(OutgoingRequest outgoing) =>
+        stopping.Register(() => _ = outgoing.CutUnlessAnsweredAsync(s_shutdownGrace, time));
 
     private bool OnNoResponse(HttpContext http, RequestRoute route, OutgoingRequest outgoing, FrameKind reply)
     {

@@ -27,7 +27,7 @@ internal sealed class RoutingParts
         // A host without a web server has no factory, and gets no requests.
         IHttpContextFactory contexts = services.GetService<IHttpContextFactory>() ?? new DefaultHttpContextFactory(services);
         Incoming = new IncomingRequestRunner(contexts, services.GetService<ActivitySource>(), Diagnostics);
-        RequestForwarder forwarder = new(Hops, Diagnostics, stopping);
+        RequestForwarder forwarder = new(Hops, Time, Diagnostics, stopping);
         Router = new RequestRouter(Node, Holders, forwarder, Time, Diagnostics, stopping);
     }
 
