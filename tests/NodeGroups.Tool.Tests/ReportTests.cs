@@ -94,7 +94,7 @@ public sealed class ReportTests
         Assert.That(
             string.Join(' ', run.Json[0].EnumerateObject().Select(static property => property.Name)),
             Is.EqualTo("id name address status since cause groups tags version applicationVersion uptime roundTrip "
-                + "callsPerSecond dropsPerSecond dataFolderProblem rejectedSettings failingWork isSlow"));
+                + "callsPerSecond dropsPerSecond dataFolderProblem rejectedSettings failingWork isSlow heldKeys"));
     }
 
     [Test]
