@@ -25,6 +25,8 @@ internal sealed class RoomFarm(TestCluster cluster, RoutingLimits? limits = null
 
     public static async Task<RoomFarm> StartAsync(TestCluster cluster, int count, RoutingLimits? limits = null)
     {
+        // SignalR limits the closing of a socket with a real timer, which never has to fire.
+        cluster.AllowsRealTimers = true;
         RoomFarm farm = new(cluster, limits);
         while (farm.Ready.Count < count)
         {
