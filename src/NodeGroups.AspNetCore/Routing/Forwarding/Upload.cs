@@ -48,9 +48,11 @@ internal static class Upload
             hop.Post(FrameKind.End);
             hop.Flush();
         }
-        catch (BadHttpRequestException exception) when (!http.RequestAborted.IsCancellationRequested)
+        catch (BadHttpRequestException exception) when (!http.RequestAborted.IsCancellationRequested
+            && !exception.Message.StartsWith("Unexpected end of request content", StringComparison.Ordinal))
         {
-            // Kestrel throws this for a client that has closed its connection, too, which is no error.
+            // Kestrel throws this for a client that has closed its connection, too, which is no error. It may cancel
+            // the token only later.
             hop.Post(FrameKind.BadBody, HopDataStream.WriteRejection(exception));
         }
         catch (Exception exception)
