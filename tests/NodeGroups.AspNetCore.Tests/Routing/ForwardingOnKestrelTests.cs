@@ -120,7 +120,8 @@ internal sealed class ForwardingOnKestrelTests
             await http.Request.Body.CopyToAsync(Stream.Null);
         }));
 
-        for (int i = 0; i < 20; i++)
+        // The read and the token race, and the read wins once its code is optimized.
+        for (int i = 0; i < 500; i++)
         {
             using TcpClient client = new();
             await client.ConnectAsync(IPAddress.Loopback, KestrelPair.UrlOf(pair.Entry, "/").Port);
