@@ -14,7 +14,8 @@ internal sealed class HolderCache(TimeProvider time, Holders holders)
     /// <returns>None if the key is not cached.</returns>
     /// <remarks>A holder that no search can find stays cached, or its keys would wait for a slow owner.</remarks>
     public NodeId Find(KeyHash key, long now) => SlotOf(key) is { } entry && entry.Key == key
-        && (time.GetElapsedTime(entry.ConfirmedAt, now) < s_lifetime || holders.Protocol!.IgnoresSearches(entry.Holder))
+        && (time.GetElapsedTime(entry.ConfirmedAt, now) < s_lifetime
+            || holders.Protocol!.Searches.AreIgnoredBy(entry.Holder))
             ? entry.Holder
             : NodeId.None;
 

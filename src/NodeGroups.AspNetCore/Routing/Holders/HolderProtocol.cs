@@ -25,12 +25,9 @@ internal sealed class HolderProtocol(
     private readonly Dictionary<KeyHash, HeldKey> _held = [];
     private readonly KeptKeys _kept = new();
     private readonly Dictionary<KeyHash, KeyQuery> _queries = [];
-    private readonly Dictionary<long, KeySearch> _searches = [];
 
     /// <summary>The epoch of each member for which this instance has reported during its own current epoch.</summary>
     private readonly Dictionary<NodeId, long> _reportedEpochs = [];
-
-    private readonly HashSet<NodeId> _ignoringSearches = [];
 
     /// <summary>Null before <see cref="Start"/>, and after <see cref="Close"/>.</summary>
     private HolderView? _view;
@@ -43,6 +40,8 @@ internal sealed class HolderProtocol(
     private bool _isInDoubt;
     private bool _isStopping;
     private bool _isClosed;
+
+    public KeySearches Searches { get; } = new(self, send);
 
     public int HeldCount => _held.Count;
 
@@ -219,48 +218,6 @@ internal sealed class HolderProtocol(
         }
     }
 
-    /// <summary>Returns whether a member has version 0.1.3024.</summary>
-    public bool IgnoresSearches(NodeId member)
-    {
-        lock (_lock)
-        {
-            return _ignoringSearches.Contains(member);
-        }
-    }
-
-    public KeySearch CreateSearch(HolderMessageKind kind, KeyHash key)
-    {
-        lock (_lock)
-        {
-            HolderMessage request = new(kind, _view?.Hash ?? 0) { Key = key, Number = ++_lastQuery };
-            return _searches[request.Number] = new KeySearch(this, request);
-        }
-    }
-
-    /// <param name="search">The search.</param>
-    /// <param name="receiver">The instance to send it to; none for all others.</param>
-    public void SendSearch(KeySearch search, NodeId receiver)
-    {
-        lock (_lock)
-        {
-            foreach (Member member in _view?.Members ?? [])
-            {
-                if (member.Id != self && (receiver.IsNone || member.Id == receiver))
-                {
-                    Send(member, search.Request);
-                }
-            }
-        }
-    }
-
-    public void EndSearch(KeySearch search)
-    {
-        lock (_lock)
-        {
-            _searches.Remove(search.Request.Number);
-        }
-    }
-
     public void EndQuery(KeyQuery query)
     {
         lock (_lock)
@@ -350,7 +307,7 @@ internal sealed class HolderProtocol(
         _view = view;
         _directory.StartEpoch(view, trustsPast, _now);
         _reportedEpochs.Clear();
-        _ignoringSearches.RemoveWhere(member => !view.Contains(member));
+        Searches.OnView(view);
         WithdrawQueries(owner: null);
         foreach (HeldKey key in _held.Values)
         {
@@ -396,11 +353,7 @@ internal sealed class HolderProtocol(
     {
         // The instance whose view changes last starts the exchange of reports, so other views can be ignored.
         bool isSameView = message.View == _view!.Hash;
-        if (message.Kind == HolderMessageKind.Report && message.Key != HolderMessage.AnswersSearches)
-        {
-            _ignoringSearches.Add(sender.Id);
-        }
-
+        Searches.Observe(sender.Id, message);
         switch (message.Kind)
         {
             case HolderMessageKind.Query:
@@ -416,9 +369,6 @@ internal sealed class HolderProtocol(
             case HolderMessageKind.HoldSearch
                 when _held.GetValueOrDefault(message.Key) is { HasHold: true } or { IsKept: true }:
                 Send(sender, message with { Kind = HolderMessageKind.Found });
-                break;
-            case HolderMessageKind.Found:
-                _searches.GetValueOrDefault(message.Number)?.Found.TrySetResult(sender.Id);
                 break;
             case HolderMessageKind.Release:
                 _directory.Release(message.Key, sender.Id);

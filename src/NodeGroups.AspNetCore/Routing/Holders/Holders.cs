@@ -101,8 +101,8 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
                 ThrowIfTimedOut(started);
                 if (search is null && time.GetElapsedTime(started) >= s_searchDelay && Protocol is { } protocol)
                 {
-                    search = protocol.CreateSearch(HolderMessageKind.Search, key);
-                    protocol.SendSearch(search, NodeId.None);
+                    search = protocol.Searches.Create(HolderMessageKind.Search, key);
+                    protocol.Searches.Send(search, NodeId.None);
                 }
                 else if (search?.Found.Task is not { IsCompleted: true })
                 {
@@ -160,10 +160,10 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
         KeyHash key, NodeId holder, CancellationToken cancellationToken)
     {
         long started = time.GetTimestamp();
-        using KeySearch search = Protocol!.CreateSearch(HolderMessageKind.HoldSearch, key);
-        while (time.GetElapsedTime(started) < s_holdTimeout && !Protocol.IgnoresSearches(holder))
+        using KeySearch search = Protocol!.Searches.Create(HolderMessageKind.HoldSearch, key);
+        while (time.GetElapsedTime(started) < s_holdTimeout && !Protocol.Searches.AreIgnoredBy(holder))
         {
-            Protocol.SendSearch(search, holder);
+            Protocol.Searches.Send(search, holder);
             await ((Task)search.Found.Task).WaitAsync(RetryDelay, time, cancellationToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
