@@ -48,6 +48,44 @@ internal sealed class SlowInstanceTests
             }
         });
 
+    /// <remarks>A key that the slow instance has owned in one of the views waits, because that instance may have
+    /// granted the key to itself.</remarks>
+    [Test]
+    public Task Deployment_should_delay_only_the_keys_of_the_slow_instance([Range(1, 3)] int seed) =>
+        TestCluster.RunAsync(seed, static async cluster =>
+    {
+        TestHost[] old = await cluster.StartFarmAsync(4);
+        TestHost slow = old[0];
+        string[] held = [.. Enumerable.Range(2000, 40).Select(static i => $"jobs/{i}")];
+        await Task.WhenAll(held.Select(slow.HoldAsync));
+        HashSet<string> free = [.. Enumerable.Range(0, 60).Select(static i => $"jobs/{i}")];
+        List<Task<IKeyHold?>> rivals = [];
+        free.ExceptWith(slow.FindOwnedKeys());
+        slow.Starve(Seconds(2));
+
+        foreach (TestHost replaced in old[1..])
+        {
+            TestHost added = await cluster.StartWebAsync();
+            await ExpectAsync(added);
+            _ = cluster.StopAsync(replaced);
+            await cluster.UntilAsync(() => !added.Node.All.View.Contains(replaced.Node.Id), Seconds(30));
+            await ExpectAsync(added);
+        }
+
+        await Task.WhenAll((IEnumerable<Task>)rivals).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Assert.That(rivals.Where(static rival => rival is { IsCompletedSuccessfully: true, Result: not null }), Is.Empty);
+
+        async Task ExpectAsync(TestHost entry)
+        {
+            HolderView view = new(entry.Node.All.View.Members);
+            free.RemoveWhere(key => view.FindOwner(KeyHash.Of(key)).Id == slow.Node.Id);
+            rivals.AddRange(held.Select(key => entry.TryHoldAsync(key).AsTask()));
+            Task<string[]> names = Task.WhenAll(free.Select(key => entry.GetAsync($"/{key}/name")));
+            Assert.That(await cluster.MeasureAsync(() => names), Is.LessThan(Seconds(1.2)), $"at {entry.Name}");
+            Assert.That(await names, Is.Not.Empty.And.All.EqualTo(entry.Name));
+        }
+    });
+
     [Test]
     public Task Free_key_of_a_starved_owner_should_be_late_but_not_fail() =>
         TestCluster.RunAsync(1, static async cluster =>

@@ -15,6 +15,14 @@ internal static class HeadFormat
     public static ArraySegment<byte> GetWritten(this BinaryWriter writer) =>
         new(((MemoryStream)writer.BaseStream).GetBuffer(), 0, (int)writer.BaseStream.Length);
 
+    public static void Write(this BinaryWriter writer, NodeId id)
+    {
+        writer.Write(id.High);
+        writer.Write(id.Low);
+    }
+
+    public static NodeId ReadNodeId(this BinaryReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
+
     /// <summary>Writes the name and the values of each header, and then an empty name.</summary>
     public static void WriteHeaders(this BinaryWriter writer, IEnumerable<KeyValuePair<string, StringValues>> headers)
     {

@@ -28,12 +28,13 @@ internal sealed class HolderChannel : IChannelReceiver, IThreadPoolWorkItem, IDi
 
     public HolderProtocol Protocol { get; }
 
-    /// <remarks>An instance joins before it opens the channel, and opening waits for the others. So every instance that
-    /// can hold a key is a member of the channel by then, and will come into the group's view.</remarks>
+    /// <remarks>Opening waits for the others, so every instance that can hold a key is a member of the channel by then,
+    /// and will come into the group's view. A slow member makes that take seconds, in which this instance could not
+    /// answer as an owner. So it joins only afterwards.</remarks>
     public async Task OpenAsync(string name, CancellationToken cancellationToken)
     {
-        IGroup group = _group = await _node.JoinAsync(name, cancellationToken: cancellationToken).ConfigureAwait(false);
         INodeChannel channel = _channel = await _node.OpenChannelAsync(name, this, cancellationToken).ConfigureAwait(false);
+        IGroup group = _group = await _node.JoinAsync(name, cancellationToken: cancellationToken).ConfigureAwait(false);
         Protocol.Start(new HolderView(group.View.Members), view => channel.Members.All(member => view.Contains(member.Id)));
         CancellationToken closed = _closed.Token;
         _ = _loops.RunAsync("following the instances that hold keys", () => FollowViewAsync(group, closed), closed);
@@ -44,6 +45,9 @@ internal sealed class HolderChannel : IChannelReceiver, IThreadPoolWorkItem, IDi
     public async Task CloseAsync()
     {
         Dispose();
+
+        // The last message must reach the channel before that closes.
+        ((IThreadPoolWorkItem)this).Execute();
         await Task.WhenAll(
             _group?.DisposeAsync().AsTask() ?? Task.CompletedTask,
             _channel?.DisposeAsync().AsTask() ?? Task.CompletedTask).ConfigureAwait(false);

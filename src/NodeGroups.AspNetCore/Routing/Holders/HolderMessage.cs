@@ -25,6 +25,9 @@ internal enum HolderMessageKind : byte
     /// <summary>Like <see cref="Search"/>, but only a holder with a hold or a kept key answers.</summary>
     HoldSearch = 7,
     Found = 8,
+
+    /// <summary>What the sender knows about the keys of a member that has not reported.</summary>
+    ProxyReport = 9,
 }
 
 /// <summary>A key in a report. An age needs no synchronized clocks.</summary>
@@ -41,7 +44,8 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
 
     public KeyHash Key { get; init; }
 
-    /// <summary>Gets the number of a query or a search, or the sender's epoch in a report and its request.</summary>
+    /// <summary>Gets the number of a query or a search, the sender's epoch in a report and its request, or the
+    /// receiver's epoch in a proxy report.</summary>
     public long Number { get; init; }
 
     public NodeId Holder { get; init; }
@@ -55,6 +59,8 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
 
     public IReadOnlyList<ReportedKey> Keys { get; init; } = [];
 
+    public ProxyReport? Proxy { get; init; }
+
     public static HolderMessage Read(ReadOnlyMemory<byte> bytes)
     {
         using BinaryReader reader = HeadFormat.CreateReader(bytes.ToArray());
@@ -65,7 +71,8 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
         };
         return message.Kind switch
         {
-            HolderMessageKind.Reply => message with { Holder = new NodeId(reader.ReadUInt64(), reader.ReadUInt64()) },
+            HolderMessageKind.Reply => message with { Holder = reader.ReadNodeId() },
+            HolderMessageKind.ProxyReport => message with { Proxy = ProxyReport.Read(reader) },
             HolderMessageKind.Report => message with
             {
                 RequestedEpoch = reader.Read7BitEncodedInt64(),
@@ -86,8 +93,7 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
         writer.Write7BitEncodedInt64(Number);
         if (Kind == HolderMessageKind.Reply)
         {
-            writer.Write(Holder.High);
-            writer.Write(Holder.Low);
+            writer.Write(Holder);
         }
         else if (Kind == HolderMessageKind.Report)
         {
@@ -101,6 +107,7 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
             }
         }
 
+        Proxy?.Write(writer);
         return writer.GetWritten();
     }
 

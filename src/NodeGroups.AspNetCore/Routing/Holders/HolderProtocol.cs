@@ -22,6 +22,7 @@ internal sealed class HolderProtocol(
     private readonly Lock _lock = new();
     private readonly long _origin = time.GetTimestamp();
     private readonly KeyDirectory _directory = new(self);
+    private readonly ProxySender _proxies = new(self, send);
     private readonly Dictionary<KeyHash, HeldKey> _held = [];
     private readonly KeptKeys _kept = new();
     private readonly Dictionary<KeyHash, KeyQuery> _queries = [];
@@ -45,6 +46,9 @@ internal sealed class HolderProtocol(
 
     public int HeldCount => _held.Count;
 
+    /// <summary>Gets whether all members have reported their keys to this instance.</summary>
+    public bool IsAgreed => _directory.IsAgreed;
+
     /// <summary>Gets the number of keys whose holders this instance knows as their owner.</summary>
     public int OwnedCount => _directory.Count;
 
@@ -66,10 +70,10 @@ internal sealed class HolderProtocol(
         lock (_lock)
         {
             _isStopping = true;
-            if (Enter() && _kept.TakeAll() is [_, ..] released)
+            if (Enter())
             {
-                // An epoch's reports replace all keys of this instance with a few messages.
-                Array.ForEach(released, key => _held.Remove(key.Hash));
+                // An epoch's reports replace all keys of this instance with a few messages, and reveal a slow member.
+                Array.ForEach(_kept.TakeAll(), key => _held.Remove(key.Hash));
                 StartEpoch(_view!, trustsPast: true);
             }
         }
@@ -81,6 +85,11 @@ internal sealed class HolderProtocol(
     {
         lock (_lock)
         {
+            if (Enter())
+            {
+                _proxies.Send(_directory, _reportedEpochs, isLast: true);
+            }
+
             (_view, _isClosed) = (null, true);
             int count = _held.Count;
             foreach (HeldKey key in _held.Values)
@@ -130,6 +139,7 @@ internal sealed class HolderProtocol(
             {
                 RequestReports();
                 CheckAgreement();
+                _proxies.Send(_directory, _reportedEpochs, isLast: false);
             }
         }
     }
@@ -379,6 +389,11 @@ internal sealed class HolderProtocol(
             case HolderMessageKind.Report when isSameView:
                 OnReport(sender, message);
                 break;
+            case HolderMessageKind.ProxyReport:
+                bool isCurrent = isSameView && message.Number == _directory.Epoch;
+                _directory.Logs.Add(message.Proxy!, isCurrent ? sender.Id : NodeId.None);
+                _proxies.Send(_directory, _reportedEpochs, isLast: false);
+                break;
             case HolderMessageKind.Lose when isSameView && _held.Remove(message.Key, out HeldKey? lost):
                 lost.OnLost();
                 _kept.Remove(lost);
@@ -457,10 +472,10 @@ internal sealed class HolderProtocol(
 
     private void CheckAgreement()
     {
-        if (_view!.Members.All(member => _directory.HasReported(member.Id)) && _isViewComplete?.Invoke(_view) != false)
+        if (!IsAgreed && _view!.Ids.All(_directory.HasReported) && _isViewComplete?.Invoke(_view) != false)
         {
             (_isViewComplete, _isInDoubt) = (null, false);
-            _directory.OnAgreed(_view);
+            _directory.OnAgreed();
         }
     }
 }

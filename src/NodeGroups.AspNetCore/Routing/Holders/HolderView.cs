@@ -7,21 +7,26 @@ internal sealed class HolderView(IReadOnlyList<Member> members)
 {
     public IReadOnlyList<Member> Members => members;
 
+    public NodeId[] Ids { get; } = [.. members.Select(static member => member.Id)];
+
     /// <summary>Gets a number that is equal for views with the same members.</summary>
     public ulong Hash { get; } = members.Aggregate(0UL, static (sum, member) => sum + Mix(member.Id.High ^ member.Id.Low));
 
-    public bool Contains(NodeId id) => members.Any(member => member.Id == id);
+    public bool Contains(NodeId id) => Ids.Contains(id);
 
-    public Member FindOwner(KeyHash key)
+    public Member FindOwner(KeyHash key) => members[FindOwner(Ids, key)];
+
+    /// <returns>The index of the key's owner.</returns>
+    public static int FindOwner(NodeId[] members, KeyHash key)
     {
-        Member owner = members[0];
+        int owner = 0;
         ulong highest = 0;
-        for (int i = 0; i < members.Count; i++)
+        for (int i = 0; i < members.Length; i++)
         {
-            ulong score = Mix(key.Low ^ members[i].Id.Low);
+            ulong score = Mix(key.Low ^ members[i].Low);
             if (score > highest)
             {
-                (owner, highest) = (members[i], score);
+                (owner, highest) = (i, score);
             }
         }
 

@@ -15,8 +15,8 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
 
     public static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>An owner that takes longer to decide is slow, or waits for a slow member.</summary>
-    private static readonly TimeSpan s_searchDelay = TimeSpan.FromMilliseconds(100);
+    /// <summary>An instance that takes longer to reply is slow, or waits for a slow member.</summary>
+    public static readonly TimeSpan SlowReply = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How long a hold waits for requests on another instance, or for the host's startup to begin. A longer
     /// request, such as a socket, counts as a hold.</summary>
@@ -99,7 +99,7 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
                 }
 
                 ThrowIfTimedOut(started);
-                if (search is null && time.GetElapsedTime(started) >= s_searchDelay && Protocol is { } protocol)
+                if (search is null && time.GetElapsedTime(started) >= SlowReply && Protocol is { } protocol)
                 {
                     search = protocol.Searches.Create(HolderMessageKind.Search, key);
                     protocol.Searches.Send(search, NodeId.None);
@@ -123,7 +123,7 @@ internal sealed class Holders(INode self, TimeProvider time, CancellationToken s
             try
             {
                 Task<NodeId> reply = query.Reply.Task;
-                TimeSpan left = search is null ? s_searchDelay : Timeout - time.GetElapsedTime(started);
+                TimeSpan left = search is null ? SlowReply : Timeout - time.GetElapsedTime(started);
                 await (search is null ? (Task)reply : Task.WhenAny(reply, search.Found.Task))
                     .WaitAsync(left > RetryDelay ? left : RetryDelay, time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -26,6 +26,16 @@ internal sealed class KeyDirectory(NodeId self)
 
     public int Count => _entries.Count;
 
+    public HolderView View { get; private set; } = new([]);
+
+    public GrantLogs Logs { get; } = new(self);
+
+    public bool IsAgreed { get; private set; }
+
+    /// <summary>Gets the only member that has not reported; none if there are several, or if all have.</summary>
+    public NodeId LateMember =>
+        _reported.Count == View.Ids.Length - 1 ? View.Ids.First(member => !_reported.Contains(member)) : NodeId.None;
+
     public bool HasReported(NodeId member) => _reported.Contains(member);
 
     /// <param name="view">The view of the new epoch.</param>
@@ -33,7 +43,8 @@ internal sealed class KeyDirectory(NodeId self)
     /// <param name="now">The current time.</param>
     public void StartEpoch(HolderView view, bool trustsPast, TimeSpan now)
     {
-        (Epoch, _epochStart) = (Epoch + 1, now);
+        (Epoch, _epochStart, View, IsAgreed) = (Epoch + 1, now, view, false);
+        Logs.StartEpoch(view, hasStalled: !trustsPast && Epoch > 1);
         _reported.Clear();
         _unfinishedReports.Clear();
         if (!trustsPast || _sinceAgreement.Count >= RememberedViewsLimit)
@@ -42,7 +53,7 @@ internal sealed class KeyDirectory(NodeId self)
         }
 
         Remember(view);
-        HashSet<NodeId> members = [.. view.Members.Select(static member => member.Id)];
+        HashSet<NodeId> members = [.. view.Ids];
         RemoveWhere(holder => !members.Contains(holder));
     }
 
@@ -57,11 +68,16 @@ internal sealed class KeyDirectory(NodeId self)
         }
     }
 
-    public void OnAgreed(HolderView view)
+    public void OnAgreed()
     {
+        IsAgreed = true;
         _sinceAgreement.Clear();
-        _sinceAgreement.Add(view);
+        _sinceAgreement.Add(View);
+        Logs.OnAgreed(View);
     }
+
+    public IEnumerable<KeyHash> FindKeys(NodeId holder) =>
+        _entries.Where(entry => entry.Value.Holder == holder).Select(static entry => entry.Key);
 
     /// <summary>Returns a key's holder, and grants a free key to a requester in this instance's view.</summary>
     /// <returns>None if another owner may have granted the key.</returns>
@@ -78,8 +94,8 @@ internal sealed class KeyDirectory(NodeId self)
             return entry.Holder;
         }
 
-        if (_sinceAgreement.Count == 0 || _sinceAgreement.Exists(view => view.FindOwner(key).Id != self)
-            || (isSettling && AwaitsNewMember()))
+        bool wasAlwaysOwn = _sinceAgreement.Count > 0 && _sinceAgreement.TrueForAll(view => IsOwn(key, view));
+        if (!(wasAlwaysOwn || IsFreeByProxy(key)) || (isSettling && AwaitsNewMember()))
         {
             return NodeId.None;
         }
@@ -118,6 +134,11 @@ internal sealed class KeyDirectory(NodeId self)
         return Replace(sender, keys, now);
     }
 
+    private bool IsOwn(KeyHash key, HolderView view) => view.FindOwner(key).Id == self;
+
+    private bool IsFreeByProxy(KeyHash key) => IsOwn(key, View) && LateMember is { IsNone: false } late
+        && Logs.SinceAgreements.Any(log => log.RulesOut(late, key, View, self));
+
     /// <summary>Returns whether a member that is new since the last agreement has not reported. It can come from the
     /// other side of a partition, where another owner has granted this instance's keys.</summary>
     private bool AwaitsNewMember() => _sinceAgreement.Count > 1 && _sinceAgreement[^1].Members.Any(
@@ -151,6 +172,10 @@ internal sealed class KeyDirectory(NodeId self)
             if (isHolder(entry.Holder))
             {
                 _entries.Remove(key);
+                if (!IsOwn(key, View))
+                {
+                    Logs.OnMoved(entry.Holder, key);
+                }
             }
         }
     }

@@ -7,6 +7,9 @@ namespace NodeGroups.Routing;
 /// <summary>Stands for a key of any length. Clients choose keys, so the hash is cryptographic.</summary>
 internal readonly record struct KeyHash(ulong High, ulong Low)
 {
+    /// <summary>Gets a short form for sets in which a collision only delays a key.</summary>
+    public int Prefix => (int)High;
+
     public static KeyHash Of(string key)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];

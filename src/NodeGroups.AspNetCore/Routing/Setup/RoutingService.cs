@@ -46,7 +46,10 @@ internal sealed class RoutingService : IHostedService, IDisposable
     {
         if (_keys is { } keys)
         {
-            while (keys.Protocol.HeldCount > 0 && !cancellationToken.IsCancellationRequested)
+            // Once the healthy members have reported, this instance knows which one is slow.
+            long started = _parts.Time.GetTimestamp();
+            bool AwaitsReports() => !keys.Protocol.IsAgreed && _parts.Time.GetElapsedTime(started) < Holders.SlowReply;
+            while ((keys.Protocol.HeldCount > 0 || AwaitsReports()) && !cancellationToken.IsCancellationRequested)
             {
                 await Task.Delay(Holders.RetryDelay, _parts.Time, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

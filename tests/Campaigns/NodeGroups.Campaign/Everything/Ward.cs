@@ -44,6 +44,9 @@ internal sealed class Ward(Shop shop)
     /// <summary>Gets whether an instance has started, stopped or been killed in this round.</summary>
     public bool HadNewFleet => _newcomers.Count + Stopping.Count + _killed.Count > 0;
 
+    /// <summary>Gets the instances of this round that have been slow, or were killed.</summary>
+    public NodeId[] Victims => [.. _victims.Keys.Union(_killed)];
+
     /// <summary>Gets the sickness of each instance that has had one in this round.</summary>
     public Dictionary<NodeId, Sickness> Sicknesses { get; } = [];
 
@@ -55,6 +58,8 @@ internal sealed class Ward(Shop shop)
     public bool HadCutSince(TimeSpan time) => _cutEnd >= time;
 
     public bool HadFaultSince(TimeSpan time) => _faultEnd >= time;
+
+    public bool HasStarted(NodeId node) => _newcomers.ContainsKey(node);
 
     public bool WasKilled(NodeId node) => _killed.Contains(node);
 

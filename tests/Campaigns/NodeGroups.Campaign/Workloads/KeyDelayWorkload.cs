@@ -19,6 +19,12 @@ internal sealed class KeyDelayWorkload(IServiceProvider services, IHolders holde
 
     public override Task RunAsync(CancellationToken stopping) => RepeatAsync(ProbeAsync, stopping);
 
+    private static NodeId FindOwner(string key, IEnumerable<NodeId> members)
+    {
+        NodeId[] ids = [.. members];
+        return ids[HolderView.FindOwner(ids, KeyHash.Of(key))];
+    }
+
     private async Task ProbeAsync(CancellationToken stopping)
     {
         KeyDelayWorkload[] ready = Shop.FindReady<KeyDelayWorkload>();
@@ -28,16 +34,15 @@ internal sealed class KeyDelayWorkload(IServiceProvider services, IHolders holde
         }
 
         string key = $"probe/{Referee.NextNumber()}";
-        HolderView view = new([.. ready.Select(static one => one.Node.All.View.Find(one.Node.Id)).OfType<Member>()]);
-        NodeId owner = view.FindOwner(KeyHash.Of(key)).Id;
+        NodeId owner = FindOwner(key, ready.Select(static one => one.Node.Id));
         TimeSpan start = Now;
         (IKeyHold? taken, bool hasFailed) = await TryHoldAsync(key, stopping);
         using IKeyHold? hold = taken;
-        if (IsHealthy(start, Node.Id, owner) && Now - start > s_longestWait)
+        if (IsHealthy(start, Node.Id, owner) && !MayHaveHadSlowOwner(key) && Now - start > s_longestWait)
         {
             Report($"The free key {key} took {Now - start}, although its owner is healthy.");
         }
-        else if (hasFailed && IsHealthy(start, Node.Id) && Ward.Sicknesses.Count == 1
+        else if (hasFailed && IsHealthy(start, Node.Id) && Ward.Sicknesses.Count == 1 && !Ward.HadNewFleet
             && Ward.Sicknesses.GetValueOrDefault(
                 owner) is { Kind: SicknessKind.Lag or SicknessKind.Starvation, Degree: <= AnsweringSeconds })
         {
@@ -69,8 +74,13 @@ internal sealed class KeyDelayWorkload(IServiceProvider services, IHolders holde
         }
     }
 
-    /// <remarks>When keys get new owners, those need the slow instance's report, because it may hold such a
-    /// key.</remarks>
+    /// <remarks>Such an owner may have granted the key to itself.</remarks>
+    private bool MayHaveHadSlowOwner(string key) => Ward.Victims is [_, ..] victims && victims.Contains(FindOwner(
+        key,
+        Shop.Ready.Select(static one => one.Node.Id).Except(Ward.Stopping).Where(node => !Ward.HasStarted(node))
+            .Union(victims)));
+
+    /// <remarks>When keys get new owners, the other instances can stand in for the report of only one.</remarks>
     private bool IsHealthy(TimeSpan since, params NodeId[] nodes) =>
-        !Ward.HadFaultSince(since) && !Ward.HadNewFleet && !nodes.Any(Ward.IsSick);
+        !Ward.HadFaultSince(since) && !(Ward.HadNewFleet && Ward.Victims.Length > 1) && !nodes.Any(Ward.IsSick);
 }
