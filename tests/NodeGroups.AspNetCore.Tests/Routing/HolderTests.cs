@@ -225,7 +225,7 @@ internal sealed class HolderTests
         await cluster.RestartAsync(alone);
         HolderView merged = new([.. alone.Node.All.View.Members, .. holder.Node.All.View.Members]);
         string key = Enumerable.Range(0, 1000).Select(static i => $"jobs/{i}")
-            .First(key => merged.FindOwner(KeyHash.Of(key)).Id == alone.Node.Id);
+            .First(key => merged.FindOwner(KeyHash.Of(key)) == alone.Node.Id);
         IKeyHold hold = await holder.HoldAsync(key);
 
         // The holder's report reaches the key's owner after the query does.
@@ -254,7 +254,8 @@ internal sealed class HolderTests
             await cluster.UntilAsync(() => hosts[0].Node.All.View.Members.Count == 4);
             HolderView after = new(hosts[0].Node.All.View.Members);
             string key = Enumerable.Range(0, 1000).Select(static i => $"jobs/{i}").First(key =>
-                before.FindOwner(KeyHash.Of(key)).Id == hosts[0].Node.Id && after.FindOwner(KeyHash.Of(key)).Id == hosts[0].Node.Id);
+                before.FindOwner(KeyHash.Of(key)) == hosts[0].Node.Id
+                    && after.FindOwner(KeyHash.Of(key)) == hosts[0].Node.Id);
 
             TimeSpan longest = TimeSpan.Zero;
             for (TimeSpan end = cluster.Elapsed + Seconds(8); cluster.Elapsed < end; await cluster.DelayAsync(Seconds(0.05)))

@@ -1,3 +1,4 @@
+using NodeGroups.Channels;
 using NodeGroups.Routing;
 using NodeGroups.Testing;
 using static NodeGroups.AspNetCore.Tests.VirtualFarm;
@@ -78,12 +79,46 @@ internal sealed class SlowInstanceTests
         async Task ExpectAsync(TestHost entry)
         {
             HolderView view = new(entry.Node.All.View.Members);
-            free.RemoveWhere(key => view.FindOwner(KeyHash.Of(key)).Id == slow.Node.Id);
+            free.RemoveWhere(key => view.FindOwner(KeyHash.Of(key)) == slow.Node.Id);
             rivals.AddRange(held.Select(key => entry.TryHoldAsync(key).AsTask()));
             Task<string[]> names = Task.WhenAll(free.Select(key => entry.GetAsync($"/{key}/name")));
             Assert.That(await cluster.MeasureAsync(() => names), Is.LessThan(Seconds(1.2)), $"at {entry.Name}");
             Assert.That(await names, Is.Not.Empty.And.All.EqualTo(entry.Name));
         }
+    });
+
+    [Test]
+    public Task New_instance_should_grant_its_keys_while_only_some_have_declared_a_member_dead() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] old = await cluster.StartFarmAsync(4);
+        old[0].Starve(Seconds(60));
+        TestHost added = await cluster.StartWebAsync();
+        await cluster.UntilAsync(() => !added.Node.All.View.Contains(old[0].Node.Id), Seconds(30));
+        HolderView view = new(old[1].Node.All.View.Members);
+        HolderView before = new([.. view.Members.Where(member => member.Id != added.Node.Id)]);
+        string key = added.FindOwnedKeys().First(key => before.FindOwner(KeyHash.Of(key)) != old[0].Node.Id);
+        Assert.That(view.Contains(old[0].Node.Id), "An instance must still count the starved member.");
+
+        Assert.That(await cluster.MeasureAsync(() => old[1].HoldAsync(key)), Is.LessThan(Seconds(1.2)));
+    });
+
+    [Test]
+    public Task Member_that_closes_its_channel_slowly_should_not_delay_the_keys_of_a_new_instance() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] old = await cluster.StartFarmAsync(2);
+        TestHost closing = await cluster.StartAsync("closing");
+        string channel = old[0].Node.All.View.Find(old[0].Node.Id)!.Groups
+            .Select(static group => group.ToString())
+            .Single(static name => name.StartsWith("holders1", StringComparison.Ordinal));
+        await closing.Node.OpenChannelAsync(channel, new IgnoringReceiver());
+        TestHost added = await cluster.StartWebAsync();
+        HolderView view = new([.. added.Node.All.View.Members.Where(member => member.Id != closing.Node.Id)]);
+        string key = Enumerable.Range(0, 99).Select(static i => $"jobs/{i}")
+            .First(key => view.FindOwner(KeyHash.Of(key)) == added.Node.Id);
+
+        Assert.That(await cluster.MeasureAsync(() => old[1].HoldAsync(key)), Is.LessThan(Seconds(0.1)));
     });
 
     [Test]
@@ -136,4 +171,19 @@ internal sealed class SlowInstanceTests
         Assert.That(
             (await cluster.MeasureAsync(() => hosts[2].HoldAsync(key))).TotalSeconds, Is.EqualTo(1).Within(0.1));
     });
+
+    private sealed class IgnoringReceiver : IChannelReceiver
+    {
+        public void OnMessage(Member sender, ReadOnlyMemory<byte> message)
+        {
+        }
+
+        public void OnGap(Member sender)
+        {
+        }
+
+        public void OnMemberLost(Member member)
+        {
+        }
+    }
 }

@@ -91,7 +91,7 @@ internal static class VirtualFarm
     {
         HolderView view = new(owner.Node.All.View.Members);
         return Enumerable.Range(0, 1000).Select(static i => $"jobs/{i}")
-            .Where(key => view.FindOwner(KeyHash.Of(key)).Id == owner.Node.Id);
+            .Where(key => view.FindOwner(KeyHash.Of(key)) == owner.Node.Id);
     }
 
     public static async Task<TimeSpan> MeasureAsync(this TestCluster cluster, Func<Task> step)

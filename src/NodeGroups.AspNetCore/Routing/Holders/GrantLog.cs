@@ -72,7 +72,7 @@ internal sealed class GrantLog(ulong? agreedView)
     {
         return !_keys.Contains((subject, key.Prefix))
             && view.Ids.All(member => member == subject || IsCurrent(member))
-            && _views.Values.Select(members => members[HolderView.FindOwner(members, key)])
+            && _views.Values.Select(members => HolderView.FindOwner(members, key))
                 .All(owner => IsCurrent(owner) || _departed.Contains((subject, owner)));
 
         bool IsCurrent(NodeId member) => member == self || _current.Contains((subject, member));

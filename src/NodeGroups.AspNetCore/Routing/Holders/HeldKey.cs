@@ -18,7 +18,7 @@ internal enum PinKind
 /// <summary>A key that this instance holds, from its grant until it is released or lost. The lock of
 /// <see cref="HolderProtocol"/> guards it.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "The source has no timer, and its token outlives the key.")]
-internal sealed class HeldKey(KeyHash hash, Member owner, TimeSpan since)
+internal sealed class HeldKey(KeyHash hash, NodeId owner, TimeSpan since)
 {
     /// <summary>Null without pins, so that an idle key takes little memory.</summary>
     private CancellationTokenSource? _lost;
@@ -30,7 +30,7 @@ internal sealed class HeldKey(KeyHash hash, Member owner, TimeSpan since)
     public TimeSpan Since => since;
 
     /// <summary>Gets or sets the key's owner in the current view.</summary>
-    public Member Owner { get; set; } = owner;
+    public NodeId Owner { get; set; } = owner;
 
     public bool HasHold { get; private set; }
 

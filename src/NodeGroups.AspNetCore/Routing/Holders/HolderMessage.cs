@@ -30,6 +30,16 @@ internal enum HolderMessageKind : byte
     ProxyReport = 9,
 }
 
+[Flags]
+internal enum ReporterTraits
+{
+    None = 0,
+    AnswersSearches = 1,
+
+    /// <summary>The sender has had an agreement, or a report from an instance with this trait.</summary>
+    IsEstablished = 2,
+}
+
 /// <summary>A key in a report. An age needs no synchronized clocks.</summary>
 internal readonly record struct ReportedKey(KeyHash Key, TimeSpan Age);
 
@@ -38,11 +48,15 @@ internal readonly record struct ReportedKey(KeyHash Key, TimeSpan Age);
 /// <param name="View">The <see cref="HolderView.Hash"/> of the sender.</param>
 internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
 {
-    /// <summary>Gets the <see cref="Key"/> of a report whose sender answers searches. Version 0.1.3024 leaves it
-    /// empty.</summary>
-    public static KeyHash AnswersSearches { get; } = new(0, 1);
-
     public KeyHash Key { get; init; }
+
+    /// <summary>Gets the traits of a report's sender. They travel in the <see cref="Key"/>, which version 0.1.3024
+    /// leaves empty in a report.</summary>
+    public ReporterTraits Traits
+    {
+        get => (ReporterTraits)Key.Low;
+        init => Key = new KeyHash(0, (ulong)value);
+    }
 
     /// <summary>Gets the number of a query or a search, the sender's epoch in a report and its request, or the
     /// receiver's epoch in a proxy report.</summary>
@@ -59,6 +73,9 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
 
     public IReadOnlyList<ReportedKey> Keys { get; init; } = [];
 
+    /// <summary>Gets the sender's view in a repeated <see cref="HolderMessageKind.ReportRequest"/>.</summary>
+    public IReadOnlyList<NodeId> Members { get; init; } = [];
+
     public ProxyReport? Proxy { get; init; }
 
     public static HolderMessage Read(ReadOnlyMemory<byte> bytes)
@@ -72,13 +89,14 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
         return message.Kind switch
         {
             HolderMessageKind.Reply => message with { Holder = reader.ReadNodeId() },
+            HolderMessageKind.ReportRequest => message with { Members = ReadRest(reader, reader.ReadNodeId) },
             HolderMessageKind.ProxyReport => message with { Proxy = ProxyReport.Read(reader) },
             HolderMessageKind.Report => message with
             {
                 RequestedEpoch = reader.Read7BitEncodedInt64(),
                 Page = reader.Read7BitEncodedInt(),
                 IsLastPage = reader.ReadBoolean(),
-                Keys = ReadKeys(reader),
+                Keys = ReadRest(reader, () => new ReportedKey(ReadKey(reader), new TimeSpan(reader.ReadInt64()))),
             },
             _ => message,
         };
@@ -107,21 +125,26 @@ internal sealed record HolderMessage(HolderMessageKind Kind, ulong View)
             }
         }
 
+        foreach (NodeId member in Members)
+        {
+            writer.Write(member);
+        }
+
         Proxy?.Write(writer);
         return writer.GetWritten();
     }
 
     private static KeyHash ReadKey(BinaryReader reader) => new(reader.ReadUInt64(), reader.ReadUInt64());
 
-    private static List<ReportedKey> ReadKeys(BinaryReader reader)
+    private static List<T> ReadRest<T>(BinaryReader reader, Func<T> read)
     {
-        List<ReportedKey> keys = [];
+        List<T> items = [];
         while (reader.BaseStream.Position < reader.BaseStream.Length)
         {
-            keys.Add(new ReportedKey(ReadKey(reader), new TimeSpan(reader.ReadInt64())));
+            items.Add(read());
         }
 
-        return keys;
+        return items;
     }
 
     private static void Write(BinaryWriter writer, KeyHash key)

@@ -33,8 +33,8 @@ internal sealed class HolderProtocol(
     /// <summary>Null before <see cref="Start"/>, and after <see cref="Close"/>.</summary>
     private HolderView? _view;
 
-    /// <summary>Returns whether the view has all instances that were there first; null after the first
-    /// agreement.</summary>
+    /// <summary>Returns whether the view has all instances that were there first; null once this instance is
+    /// established.</summary>
     private Func<HolderView, bool>? _isViewComplete;
     private TimeSpan _now;
     private long _lastQuery;
@@ -108,7 +108,7 @@ internal sealed class HolderProtocol(
     {
         lock (_lock)
         {
-            if (Enter() && view.Hash != _view!.Hash && view.Contains(self))
+            if (Enter() && (view.Hash != _view!.Hash || !_view.Sponsor.IsNone) && view.Contains(self))
             {
                 StartEpoch(view, trustsPast: true);
             }
@@ -137,7 +137,7 @@ internal sealed class HolderProtocol(
         {
             if (Enter())
             {
-                RequestReports();
+                RequestReports(isRepeated: true);
                 CheckAgreement();
                 _proxies.Send(_directory, _reportedEpochs, isLast: false);
             }
@@ -324,14 +324,40 @@ internal sealed class HolderProtocol(
             key.Owner = view.FindOwner(key.Hash);
         }
 
-        RequestReports();
+        RequestReports(isRepeated: false);
     }
 
-    private void RequestReports()
+    private void RequestReports(bool isRepeated)
     {
         foreach (Member member in _view!.Members.Where(member => !_directory.HasReported(member.Id)))
         {
-            Send(member, new HolderMessage(HolderMessageKind.ReportRequest, _view.Hash) { Number = _directory.Epoch });
+            Send(member, CreateReportRequest(showsView: isRepeated));
+        }
+    }
+
+    private HolderMessage CreateReportRequest(bool showsView) => new(HolderMessageKind.ReportRequest, _view!.Hash)
+    {
+        Number = _directory.Epoch,
+        Members = showsView && _view.Sponsor.IsNone ? _view.Ids : [],
+    };
+
+    /// <summary>Instances can disagree for long on whether a starved member is dead, and then exchange no reports. If
+    /// keys have moved meanwhile, an instance keeps that member in its view for as long as another one does.</summary>
+    private void AlignView(Member sender, HolderMessage request)
+    {
+        if (sender.Id == _view!.Sponsor && request.View != _view.Hash)
+        {
+            StartEpoch(new HolderView(_view.Members), trustsPast: true);
+        }
+
+        if (_view.Sponsor.IsNone && !_directory.HasLastAgreedIn(request.View)
+            && _view.TryExtend(sender.Id, request.Members) is { } extended)
+        {
+            StartEpoch(extended, trustsPast: true);
+        }
+        else if (request.Members.Count > 0 && request.Members.Count < _view.Members.Count)
+        {
+            Send(sender, CreateReportRequest(showsView: true));
         }
     }
 
@@ -339,11 +365,19 @@ internal sealed class HolderProtocol(
     {
         foreach ((KeyHash key, KeyQuery query) in _queries)
         {
-            if (owner is null || query.Owner.Id == owner)
+            if (owner is null || query.Owner == owner)
             {
                 _queries.Remove(key);
                 query.Reply.SetResult(NodeId.None);
             }
+        }
+    }
+
+    private void Send(NodeId receiver, HolderMessage message)
+    {
+        if (_view!.Find(receiver) is { } member)
+        {
+            Send(member, message);
         }
     }
 
@@ -361,6 +395,11 @@ internal sealed class HolderProtocol(
 
     private void Handle(Member sender, HolderMessage message)
     {
+        if (message.Kind == HolderMessageKind.ReportRequest)
+        {
+            AlignView(sender, message);
+        }
+
         // The instance whose view changes last starts the exchange of reports, so other views can be ignored.
         bool isSameView = message.View == _view!.Hash;
         Searches.Observe(sender.Id, message);
@@ -436,14 +475,15 @@ internal sealed class HolderProtocol(
         WithdrawQueries(owner.Id);
         ReportedKey[][] pages =
         [
-            .. _held.Values.Where(key => key.Owner.Id == owner.Id)
+            .. _held.Values.Where(key => key.Owner == owner.Id)
                 .Select(key => new ReportedKey(key.Hash, _now - key.Since)).Chunk(KeysPerPage).DefaultIfEmpty([]),
         ];
         for (int page = 0; page < pages.Length; page++)
         {
             Send(owner, new HolderMessage(HolderMessageKind.Report, _view!.Hash)
             {
-                Key = HolderMessage.AnswersSearches,
+                Traits = ReporterTraits.AnswersSearches
+                    | (_isViewComplete is null ? ReporterTraits.IsEstablished : ReporterTraits.None),
                 Number = _directory.Epoch,
                 RequestedEpoch = epoch,
                 Page = page,
@@ -461,10 +501,15 @@ internal sealed class HolderProtocol(
             return;
         }
 
+        // All that start together need this sender's report, so they cannot agree without each other.
+        if (page.Traits.HasFlag(ReporterTraits.IsEstablished))
+        {
+            _isViewComplete = null;
+        }
+
         foreach ((KeyHash key, NodeId loser) in _directory.AddPage(sender.Id, page, _now))
         {
-            Member receiver = _view!.Members.First(member => member.Id == loser);
-            Send(receiver, new HolderMessage(HolderMessageKind.Lose, _view.Hash) { Key = key });
+            Send(loser, new HolderMessage(HolderMessageKind.Lose, _view!.Hash) { Key = key });
         }
 
         CheckAgreement();

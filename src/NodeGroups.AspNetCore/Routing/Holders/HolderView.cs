@@ -3,35 +3,58 @@ namespace NodeGroups.Routing;
 /// <summary>The instances that share keys, and each key's <em>owner</em>, which knows its holder. Immutable.</summary>
 /// <remarks>Owners are chosen by rendezvous hashing of the IDs alone. <c>FindOwner</c> also depends on which members
 /// are still starting, so two instances with the same members could disagree.</remarks>
-internal sealed class HolderView(IReadOnlyList<Member> members)
+internal sealed class HolderView
 {
-    public IReadOnlyList<Member> Members => members;
+    public HolderView(IReadOnlyList<Member> members)
+        : this(members, [.. members.Select(static member => member.Id)])
+    {
+    }
 
-    public NodeId[] Ids { get; } = [.. members.Select(static member => member.Id)];
+    private HolderView(IReadOnlyList<Member> members, NodeId[] ids)
+    {
+        (Members, Ids) = (members, ids);
+        Hash = ids.Aggregate(0UL, static (sum, id) => sum + Mix(id.High ^ id.Low));
+    }
+
+    /// <summary>Gets the members that this instance can send to.</summary>
+    public IReadOnlyList<Member> Members { get; }
+
+    /// <summary>Gets the IDs of the <see cref="Members"/>, and then that of a sponsored member.</summary>
+    public NodeId[] Ids { get; }
+
+    /// <summary>Gets the instance that still counts a member which this one has declared dead; usually none.</summary>
+    public NodeId Sponsor { get; private init; }
 
     /// <summary>Gets a number that is equal for views with the same members.</summary>
-    public ulong Hash { get; } = members.Aggregate(0UL, static (sum, member) => sum + Mix(member.Id.High ^ member.Id.Low));
+    public ulong Hash { get; }
 
-    public bool Contains(NodeId id) => Ids.Contains(id);
-
-    public Member FindOwner(KeyHash key) => members[FindOwner(Ids, key)];
-
-    /// <returns>The index of the key's owner.</returns>
-    public static int FindOwner(NodeId[] members, KeyHash key)
+    public static NodeId FindOwner(NodeId[] members, KeyHash key)
     {
-        int owner = 0;
+        NodeId owner = members[0];
         ulong highest = 0;
-        for (int i = 0; i < members.Length; i++)
+        foreach (NodeId member in members)
         {
-            ulong score = Mix(key.Low ^ members[i].Low);
+            ulong score = Mix(key.Low ^ member.Low);
             if (score > highest)
             {
-                (owner, highest) = (i, score);
+                (owner, highest) = (member, score);
             }
         }
 
         return owner;
     }
+
+    public NodeId FindOwner(KeyHash key) => FindOwner(Ids, key);
+
+    public bool Contains(NodeId id) => Ids.Contains(id);
+
+    public Member? Find(NodeId id) => Members.ElementAtOrDefault(Array.IndexOf(Ids, id));
+
+    /// <summary>Returns a member's view if that has exactly one further member, and otherwise null.</summary>
+    public HolderView? TryExtend(NodeId sponsor, IReadOnlyList<NodeId> ids) =>
+        ids.Count == Ids.Length + 1 && Contains(sponsor) && ids.Except(Ids).ToArray() is [var further]
+            ? new HolderView(Members, [.. Ids, further]) { Sponsor = sponsor }
+            : null;
 
     /// <summary>The finalizer of SplitMix64.</summary>
     private static ulong Mix(ulong value)

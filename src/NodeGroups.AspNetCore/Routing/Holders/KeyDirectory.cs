@@ -20,6 +20,7 @@ internal sealed class KeyDirectory(NodeId self)
 
     /// <summary>The view of the last agreement, and all later ones. It is empty if no agreement can be trusted.</summary>
     private readonly List<HolderView> _sinceAgreement = [];
+    private ulong _agreedView;
     private TimeSpan _epochStart;
 
     public long Epoch { get; private set; }
@@ -70,11 +71,13 @@ internal sealed class KeyDirectory(NodeId self)
 
     public void OnAgreed()
     {
-        IsAgreed = true;
+        (IsAgreed, _agreedView) = (true, View.Hash);
         _sinceAgreement.Clear();
         _sinceAgreement.Add(View);
         Logs.OnAgreed(View);
     }
+
+    public bool HasLastAgreedIn(ulong view) => view == _agreedView;
 
     public IEnumerable<KeyHash> FindKeys(NodeId holder) =>
         _entries.Where(entry => entry.Value.Holder == holder).Select(static entry => entry.Key);
@@ -134,15 +137,15 @@ internal sealed class KeyDirectory(NodeId self)
         return Replace(sender, keys, now);
     }
 
-    private bool IsOwn(KeyHash key, HolderView view) => view.FindOwner(key).Id == self;
+    private bool IsOwn(KeyHash key, HolderView view) => view.FindOwner(key) == self;
 
     private bool IsFreeByProxy(KeyHash key) => IsOwn(key, View) && LateMember is { IsNone: false } late
         && Logs.SinceAgreements.Any(log => log.RulesOut(late, key, View, self));
 
     /// <summary>Returns whether a member that is new since the last agreement has not reported. It can come from the
     /// other side of a partition, where another owner has granted this instance's keys.</summary>
-    private bool AwaitsNewMember() => _sinceAgreement.Count > 1 && _sinceAgreement[^1].Members.Any(
-        member => !_reported.Contains(member.Id) && _sinceAgreement.Exists(view => !view.Contains(member.Id)));
+    private bool AwaitsNewMember() => _sinceAgreement.Count > 1 && _sinceAgreement[^1].Ids.Any(
+        member => !_reported.Contains(member) && _sinceAgreement.Exists(view => !view.Contains(member)));
 
     private List<(KeyHash Key, NodeId Loser)> Replace(NodeId holder, List<ReportedKey> keys, TimeSpan now)
     {

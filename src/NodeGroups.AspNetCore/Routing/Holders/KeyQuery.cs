@@ -2,11 +2,11 @@ namespace NodeGroups.Routing;
 
 /// <summary>A query to a key's owner, which all callers on this instance share. The lock of
 /// <see cref="HolderProtocol"/> guards it.</summary>
-internal sealed class KeyQuery(long number, Member owner)
+internal sealed class KeyQuery(long number, NodeId owner)
 {
     public long Number => number;
 
-    public Member Owner => owner;
+    public NodeId Owner => owner;
 
     /// <summary>Gets the source of the holder; none if the query has to be repeated.</summary>
     public TaskCompletionSource<NodeId> Reply { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -30,7 +30,7 @@ internal sealed class KeySearches(NodeId self, Action<Member, HolderMessage> sen
             {
                 _open.GetValueOrDefault(message.Number)?.Found.TrySetResult(sender);
             }
-            else if (message.Kind == HolderMessageKind.Report && message.Key != HolderMessage.AnswersSearches)
+            else if (message.Kind == HolderMessageKind.Report && message.Traits == ReporterTraits.None)
             {
                 _ignoringMembers.Add(sender);
             }

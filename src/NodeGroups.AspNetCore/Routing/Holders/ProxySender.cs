@@ -5,7 +5,9 @@ namespace NodeGroups.Routing;
 /// <param name="send">Queues a message for another instance, without calling back.</param>
 internal sealed class ProxySender(NodeId self, Action<Member, HolderMessage> send)
 {
-    private readonly HashSet<(NodeId Receiver, long Epoch, ulong? AgreedView)> _sent = [];
+    private const int LastSubjectsLimit = 4;
+
+    private readonly HashSet<(NodeId Subject, NodeId Receiver, long Epoch, ulong? AgreedView)> _sent = [];
     private long _ownEpoch;
 
     /// <summary>Sends each report once for each epoch of its receiver.</summary>
@@ -14,20 +16,29 @@ internal sealed class ProxySender(NodeId self, Action<Member, HolderMessage> sen
     /// <param name="isLast">Whether this instance grants no further key.</param>
     public void Send(KeyDirectory directory, Dictionary<NodeId, long> epochs, bool isLast)
     {
-        NodeId subject = directory.LateMember;
         if (isLast || _ownEpoch != directory.Epoch)
         {
             _sent.Clear();
             _ownEpoch = directory.Epoch;
         }
 
-        foreach (GrantLog log in subject.IsNone ? [] : directory.Logs.SinceAgreements)
+        // An instance that shuts down cannot wait until only one member is left.
+        IEnumerable<NodeId> subjects = directory.View.Ids.Where(member => !directory.HasReported(member));
+        foreach (NodeId subject in isLast || !directory.LateMember.IsNone ? subjects.Take(LastSubjectsLimit) : [])
+        {
+            foreach (GrantLog log in directory.Logs.SinceAgreements)
+            {
+                Send(subject, log);
+            }
+        }
+
+        void Send(NodeId subject, GrantLog log)
         {
             ProxyReport? report = null;
             foreach (Member member in directory.View.Members.Where(member => member.Id != self && member.Id != subject))
             {
                 long epoch = epochs.GetValueOrDefault(member.Id);
-                if (_sent.Add((member.Id, epoch, log.AgreedView)))
+                if (_sent.Add((subject, member.Id, epoch, log.AgreedView)))
                 {
                     report ??= log.CreateReport(subject, directory.FindKeys(subject));
                     send(member, new HolderMessage(HolderMessageKind.ProxyReport, directory.View.Hash)

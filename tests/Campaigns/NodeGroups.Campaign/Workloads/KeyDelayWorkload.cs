@@ -19,11 +19,8 @@ internal sealed class KeyDelayWorkload(IServiceProvider services, IHolders holde
 
     public override Task RunAsync(CancellationToken stopping) => RepeatAsync(ProbeAsync, stopping);
 
-    private static NodeId FindOwner(string key, IEnumerable<NodeId> members)
-    {
-        NodeId[] ids = [.. members];
-        return ids[HolderView.FindOwner(ids, KeyHash.Of(key))];
-    }
+    private static NodeId FindOwner(string key, IEnumerable<NodeId> members) =>
+        HolderView.FindOwner([.. members], KeyHash.Of(key));
 
     private async Task ProbeAsync(CancellationToken stopping)
     {
