@@ -9,33 +9,23 @@ namespace NodeGroups.Routing;
 /// <param name="limits">The limits.</param>
 /// <param name="time">The clock.</param>
 /// <param name="diagnostics">Records the keys that are lost or evicted.</param>
-internal sealed class HolderProtocol(
+internal sealed partial class HolderProtocol(
     NodeId self, Action<Member, HolderMessage> send, RoutingLimits limits, TimeProvider time,
     RoutingDiagnostics diagnostics)
 {
-    /// <summary>A page of this many keys fits into one batch of the channel.</summary>
-    private const int KeysPerPage = 2048;
-
     /// <summary>After a pause of this length, other instances may have declared this one dead.</summary>
     private static readonly TimeSpan s_stallDuration = TimeSpan.FromSeconds(3);
 
     private readonly Lock _lock = new();
     private readonly long _origin = time.GetTimestamp();
     private readonly KeyDirectory _directory = new(self);
-    private readonly ProxySender _proxies = new(self, send);
     private readonly Dictionary<KeyHash, HeldKey> _held = [];
     private readonly KeptKeys _kept = new();
     private readonly Dictionary<KeyHash, KeyQuery> _queries = [];
 
-    /// <summary>The epoch of each member for which this instance has reported during its own current epoch.</summary>
-    private readonly Dictionary<NodeId, long> _reportedEpochs = [];
-
     /// <summary>Null before <see cref="Start"/>, and after <see cref="Close"/>.</summary>
     private HolderView? _view;
 
-    /// <summary>Returns whether the view has all instances that were there first; null once this instance is
-    /// established.</summary>
-    private Func<HolderView, bool>? _isViewComplete;
     private TimeSpan _now;
     private long _lastQuery;
     private bool _isInDoubt;
@@ -312,55 +302,6 @@ internal sealed class HolderProtocol(
         return query;
     }
 
-    private void StartEpoch(HolderView view, bool trustsPast)
-    {
-        _view = view;
-        _directory.StartEpoch(view, trustsPast, _now);
-        _reportedEpochs.Clear();
-        Searches.OnView(view);
-        WithdrawQueries(owner: null);
-        foreach (HeldKey key in _held.Values)
-        {
-            key.Owner = view.FindOwner(key.Hash);
-        }
-
-        RequestReports(isRepeated: false);
-    }
-
-    private void RequestReports(bool isRepeated)
-    {
-        foreach (Member member in _view!.Members.Where(member => !_directory.HasReported(member.Id)))
-        {
-            Send(member, CreateReportRequest(showsView: isRepeated));
-        }
-    }
-
-    private HolderMessage CreateReportRequest(bool showsView) => new(HolderMessageKind.ReportRequest, _view!.Hash)
-    {
-        Number = _directory.Epoch,
-        Members = showsView && _view.Sponsor.IsNone ? _view.Ids : [],
-    };
-
-    /// <summary>Instances can disagree for long on whether a starved member is dead, and then exchange no reports. If
-    /// keys have moved meanwhile, an instance keeps that member in its view for as long as another one does.</summary>
-    private void AlignView(Member sender, HolderMessage request)
-    {
-        if (sender.Id == _view!.Sponsor && request.View != _view.Hash)
-        {
-            StartEpoch(new HolderView(_view.Members), trustsPast: true);
-        }
-
-        if (_view.Sponsor.IsNone && !_directory.HasLastAgreedIn(request.View)
-            && _view.TryExtend(sender.Id, request.Members) is { } extended)
-        {
-            StartEpoch(extended, trustsPast: true);
-        }
-        else if (request.Members.Count > 0 && request.Members.Count < _view.Members.Count)
-        {
-            Send(sender, CreateReportRequest(showsView: true));
-        }
-    }
-
     private void WithdrawQueries(NodeId? owner)
     {
         foreach ((KeyHash key, KeyQuery query) in _queries)
@@ -460,67 +401,5 @@ internal sealed class HolderProtocol(
         }
 
         query.Reply.SetResult(reply.Holder);
-    }
-
-    /// <remarks>A report replaces all that its receiver knows of this instance, so it also cancels the grants that are
-    /// on their way.</remarks>
-    private void ReportOnce(Member owner, long epoch)
-    {
-        if (_reportedEpochs.GetValueOrDefault(owner.Id) == epoch)
-        {
-            return;
-        }
-
-        _reportedEpochs[owner.Id] = epoch;
-        WithdrawQueries(owner.Id);
-        ReportedKey[][] pages =
-        [
-            .. _held.Values.Where(key => key.Owner == owner.Id)
-                .Select(key => new ReportedKey(key.Hash, _now - key.Since)).Chunk(KeysPerPage).DefaultIfEmpty([]),
-        ];
-        for (int page = 0; page < pages.Length; page++)
-        {
-            Send(owner, new HolderMessage(HolderMessageKind.Report, _view!.Hash)
-            {
-                Traits = ReporterTraits.AnswersSearches
-                    | (_isViewComplete is null ? ReporterTraits.IsEstablished : ReporterTraits.None),
-                Number = _directory.Epoch,
-                RequestedEpoch = epoch,
-                Page = page,
-                IsLastPage = page == pages.Length - 1,
-                Keys = pages[page],
-            });
-        }
-    }
-
-    private void OnReport(Member sender, HolderMessage page)
-    {
-        ReportOnce(sender, page.Number);
-        if (page.RequestedEpoch != _directory.Epoch)
-        {
-            return;
-        }
-
-        // All that start together need this sender's report, so they cannot agree without each other.
-        if (page.Traits.HasFlag(ReporterTraits.IsEstablished))
-        {
-            _isViewComplete = null;
-        }
-
-        foreach ((KeyHash key, NodeId loser) in _directory.AddPage(sender.Id, page, _now))
-        {
-            Send(loser, new HolderMessage(HolderMessageKind.Lose, _view!.Hash) { Key = key });
-        }
-
-        CheckAgreement();
-    }
-
-    private void CheckAgreement()
-    {
-        if (!IsAgreed && _view!.Ids.All(_directory.HasReported) && _isViewComplete?.Invoke(_view) != false)
-        {
-            (_isViewComplete, _isInDoubt) = (null, false);
-            _directory.OnAgreed();
-        }
     }
 }
