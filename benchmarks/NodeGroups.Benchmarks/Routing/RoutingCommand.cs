@@ -15,8 +15,9 @@ internal static class RoutingCommand
     private const int StalledDownloads = 200;
     private const int Holder = 0;
     private const int Entry = 1;
-    private const int WithoutRouting = 2;
-    private const int WithRouting = 3;
+
+    /// <summary>Two processes of one program differ by several percent, so one pair cannot show a cost of 3%.</summary>
+    private const int ProcessPairs = 9;
 
     private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The rounds of each measurement.", 9, 1, 1000);
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 0.5, 60);
@@ -36,8 +37,6 @@ internal static class RoutingCommand
         using HttpClient client = new(new SocketsHttpHandler { UseProxy = false });
         await farm.AddAsync();
         await farm.AddAsync();
-        await farm.AddAsync(RoutingServer.WithoutRouting);
-        await farm.AddAsync();
         await farm.VisitAsync(Holder, "/hold");
         await farm.VisitAsync(Entry, $"/target?url={farm.Urls[Holder]}");
         string[] hops = [$"{farm.Urls[Entry]}/routed", $"{farm.Urls[Entry]}/yarp"];
@@ -54,13 +53,28 @@ internal static class RoutingCommand
         Console.WriteLine($"{"heap per stalled download, in KB",-44}{await MeasureStalledAsync(farm, client, token),12:N0}{"",20}  at most 400");
 
         Console.WriteLine($"{Environment.NewLine}{"An endpoint that is not routed",-44}{"with routing",12}{"without",12}{"Ratio",8}  Target");
-        string[] plain = [$"{farm.Urls[WithRouting]}/direct", $"{farm.Urls[WithoutRouting]}/direct"];
-        (rounds, warmUp) = (5 * rounds, 2 * warmUp);
-        await CompareAsync("requests per second, 32 callers", "at least 0.97", plain, url => RateAsync(Callers, () => GetAsync($"{url}/name")));
+        await farm.StopAllAsync();
+
+        // New processes take longer to reach their final code.
+        warmUp *= 3;
+        List<(double Ours, double Theirs)> pairs = [];
+        for (int i = 0; i < ProcessPairs; i++)
+        {
+            using SessionFarm pair = new(redis: null, token, RoutingServer.Name);
+            await pair.AddAsync();
+            await pair.AddAsync(RoutingServer.WithoutRouting);
+            pairs.AddRange(
+                await MeasureAsync([.. pair.Urls], url => RateAsync(Callers, () => GetAsync($"{url}/direct/name"))));
+        }
+
+        Print("requests per second, 32 callers", "at least 0.97", pairs);
         return 0;
 
+        async Task CompareAsync(string what, string target, string[] urls, Func<string, Task<double>> measure) =>
+            Print(what, target, await MeasureAsync(urls, measure));
+
         // Each round measures both sides, so that the ratio does not depend on the machine's drift.
-        async Task CompareAsync(string what, string target, string[] urls, Func<string, Task<double>> measure)
+        async Task<List<(double Ours, double Theirs)>> MeasureAsync(string[] urls, Func<string, Task<double>> measure)
         {
             List<(double Ours, double Theirs)> results = [];
             for (int round = 0; round < warmUp + rounds; round++)
@@ -68,7 +82,11 @@ internal static class RoutingCommand
                 results.Add((await measure(urls[0]), await measure(urls[1])));
             }
 
-            results.RemoveRange(0, warmUp);
+            return results[warmUp..];
+        }
+
+        static void Print(string what, string target, List<(double Ours, double Theirs)> results)
+        {
             double ratio = results.Select(static one => one.Ours / one.Theirs).Median();
             Console.WriteLine(
                 $"{what,-44}{results.Select(static one => one.Ours).Median(),12:N0}{results.Select(static one => one.Theirs).Median(),12:N0}{ratio,8:F2}  {target}");
