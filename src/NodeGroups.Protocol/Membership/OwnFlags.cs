@@ -6,6 +6,7 @@ internal sealed class OwnFlags(MachineSettings settings)
     /// <summary>The flag of each group with jobs, and the number of announcements that are in effect. A second call of
     /// <c>RunOwnedAsync</c> is refused only after its announcement, and must not withdraw that of the first.</summary>
     private readonly Dictionary<string, JobsFlag> _jobs = [];
+    private readonly Dictionary<string, JobsFlag> _candidacies = [];
     private bool _isStarting = settings.IsStarting;
     private bool _isStopping;
 
@@ -23,7 +24,10 @@ internal sealed class OwnFlags(MachineSettings settings)
                 _isStopping = true;
                 return true;
             case AnnounceJobs jobs:
-                return Count(jobs) && self.Groups.Contains(jobs.Group);
+                return Count(_jobs, jobs.Group, jobs.AreRunning, MemberFlags.JobsIn)
+                    && self.Groups.Contains(jobs.Group);
+            case AnnounceCandidate(GroupName group, bool isCandidate):
+                return Count(_candidacies, group, isCandidate, MemberFlags.WaitingIn) && self.Groups.Contains(group);
             default:
                 return false;
         }
@@ -53,12 +57,19 @@ internal sealed class OwnFlags(MachineSettings settings)
             names.Add(MemberFlags.ListsJobs);
         }
 
+        bool isCandidate = false;
         for (int i = 0; i < groups.Count; i++)
         {
-            if (_jobs.TryGetValue(groups[i].Value, out JobsFlag? jobs))
+            isCandidate |= _candidacies.TryGetValue(groups[i].Value, out JobsFlag? waiting);
+            if ((_jobs.GetValueOrDefault(groups[i].Value) ?? waiting) is { } flag)
             {
-                names.Add(jobs.Name);
+                names.Add(flag.Name);
             }
+        }
+
+        if (isCandidate)
+        {
+            names.Add(MemberFlags.CountsWaiting);
         }
 
         // Receivers reject a record with too many names. Without flags, all members of the node's groups own keys.
@@ -72,16 +83,17 @@ internal sealed class OwnFlags(MachineSettings settings)
     }
 
     /// <returns>Whether the group has gained or lost its flag.</returns>
-    private bool Count(AnnounceJobs jobs)
+    private static bool Count(
+        Dictionary<string, JobsFlag> flags, GroupName group, bool isAdded, Func<GroupName, GroupName> createName)
     {
-        _jobs.Remove(jobs.Group.Value, out JobsFlag? before);
-        int count = (before?.Count ?? 0) + (jobs.AreRunning ? 1 : -1);
+        flags.Remove(group.Value, out JobsFlag? before);
+        int count = (before?.Count ?? 0) + (isAdded ? 1 : -1);
         if (count <= 0)
         {
             return before is not null;
         }
 
-        _jobs.Add(jobs.Group.Value, new JobsFlag(MemberFlags.JobsIn(jobs.Group), count));
+        flags.Add(group.Value, new JobsFlag(createName(group), count));
         return before is null;
     }
 

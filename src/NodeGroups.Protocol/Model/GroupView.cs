@@ -28,6 +28,9 @@ public sealed class GroupView(GroupName group, ulong version, Member[] members)
     /// <summary>Gets the members that run the group's jobs.</summary>
     internal GroupView Workers => field ??= OwnerRule.FindWorkers(this);
 
+    /// <summary>Gets the members that count toward the minimum of the group's jobs.</summary>
+    internal GroupView Candidates => field ??= OwnerRule.FindCandidates(this);
+
     /// <summary>Gets the members among which keys are divided.</summary>
     internal GroupView Owners => field ??= OwnerRule.FindOwners(this);
 

@@ -20,10 +20,16 @@ internal static class MemberFlags
     /// A record with too many groups has no flags.</summary>
     public static GroupName ListsJobs { get; } = new(Prefix + "jobs");
 
+    /// <summary>Gets the flag of a node that counts waiting members toward the minimum of a job. Version 0.1.3024
+    /// counts only those with <see cref="JobsIn"/>.</summary>
+    public static GroupName CountsWaiting { get; } = new(Prefix + "waiting");
+
     /// <summary>Returns the flag of a node that runs a group's jobs. It contains a hash, because a group's name can
     /// already have the maximum length.</summary>
-    public static GroupName JobsIn(GroupName group) =>
-        new(Prefix + "jobs." + OwnerHash.Of(group.Value).ToString("x16", CultureInfo.InvariantCulture));
+    public static GroupName JobsIn(GroupName group) => new($"{Prefix}jobs.{FormatHash(group)}");
+
+    /// <summary>Returns the flag of a node that can run a group's only job, but leaves it to its owner.</summary>
+    public static GroupName WaitingIn(GroupName group) => new($"{Prefix}waiting.{FormatHash(group)}");
 
     /// <summary>Returns whether a name is a flag, which may be one of a later release.</summary>
     public static bool IsFlag(GroupName name) => name.Value.StartsWith(Prefix, StringComparison.Ordinal);
@@ -67,4 +73,7 @@ internal static class MemberFlags
 
         return groups;
     }
+
+    private static string FormatHash(GroupName group) =>
+        OwnerHash.Of(group.Value).ToString("x16", CultureInfo.InvariantCulture);
 }

@@ -113,9 +113,10 @@ public sealed class IdleMemberTests
         RunAll(hosts[1]);
         await cluster.UntilAsync(() => runs.Count == jobs.Length, within: Seconds(3));
 
-        // A member that has joined for another purpose has no probation.
+        // A member that has joined for another purpose takes no job either.
         RunAll(hosts[0]);
-        await cluster.UntilAsync(() => runs.Exists(run => run.Host == "idle"), within: Seconds(4));
+        await cluster.DelayAsync(Seconds(100));
+        Assert.That(runs.Select(static run => run.Host), Has.Exactly(jobs.Length).Items.And.All.EqualTo("w1"));
 
         void RunAll(TestHost host) => Array.ForEach(jobs, job => _ = host.Node.RunOnOneAsync(job, stop =>
         {

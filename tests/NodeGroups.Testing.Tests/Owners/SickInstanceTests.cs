@@ -8,7 +8,7 @@ namespace NodeGroups.Testing.Tests;
 public sealed class SickInstanceTests
 {
     [TestCase(1, 6)]
-    [TestCase(100, 5)]
+    [TestCase(100, 6)]
     [Sweep]
     public Task Job_should_run_beside_a_crash_loop(int life, int runs) =>
         TestCluster.RunAsync(seed: 1, (life, runs), static async (cluster, input) =>
@@ -217,7 +217,7 @@ public sealed class SickInstanceTests
             await cluster.DelayAsync(Seconds(20));
             Assert.That(shop.Starts[^1], Is.EqualTo(hosts[1].Name));
 
-            // It is stopped while it waits outside the group.
+            // It is stopped while it waits.
             await cluster.RestartAsync(hosts[0]);
             await cluster.StopAsync(hosts[1]);
             await cluster.UntilAsync(() => shop.Starts[^1] == hosts[0].Name, within: Seconds(2.5));
@@ -229,11 +229,11 @@ public sealed class SickInstanceTests
     {
         Shop shop = new(cluster) { Step = Seconds(300), Options = new OwnerOptions { HandOverTimeout = Seconds(310) } };
         TestHost[] hosts = await shop.StartAsync(2);
-        await cluster.StopAsync(hosts[0]);
         await cluster.DelayAsync(Seconds(10));
-        await cluster.RestartAsync(hosts[0]);
 
-        await cluster.UntilAsync(() => shop.Starts[^1] == hosts[0].Name, within: Seconds(300));
+        _ = cluster.StopAsync(hosts[0]);
+
+        await cluster.UntilAsync(() => shop.Starts[^1] == hosts[1].Name, within: Seconds(300));
         Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
     });
 
@@ -300,13 +300,14 @@ public sealed class SickInstanceTests
 
         public HashSet<INode> Workers { get; } = [];
 
-        /// <returns>The hosts, in the order in which the hash prefers them.</returns>
+        /// <returns>The owner, and then the other hosts in the order in which the hash prefers them.</returns>
         public async Task<TestHost[]> StartAsync(int count)
         {
             for (int i = 1; i <= count; i++)
             {
-                await cluster.StartAsync(
-                    $"w{i}", host => host.Services.AddSingleton(this).AddHostedServiceOnOne<Job>("job", Options));
+                await cluster.StartAsync($"w{i}", host => host.Services.AddSingleton(this)
+                    .Configure<HostOptions>(options => options.ShutdownTimeout += Step)
+                    .AddHostedServiceOnOne<Job>("job", Options));
             }
 
             cluster.Always(() => cluster.Hosts.Count(host => host.IsRunning && Workers.Contains(host.Node)) <= 1);
@@ -320,7 +321,7 @@ public sealed class SickInstanceTests
                 ranked.Add(cluster.Hosts.Single(host => host.Name == owner.Name));
             }
 
-            return [.. ranked];
+            return [.. ranked.OrderBy(static host => host.Name != FindOwner(host))];
         }
     }
 

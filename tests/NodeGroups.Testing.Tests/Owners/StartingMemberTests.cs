@@ -103,20 +103,6 @@ public sealed class StartingMemberTests
         });
 
     [Test]
-    public Task Member_that_has_joined_should_own_keys_without_a_probation() =>
-        TestCluster.RunAsync(seed: 8, static async cluster =>
-        {
-            foreach (string name in (string[])["a", "b", "c", "d"])
-            {
-                INode node = (await cluster.StartAsync(name)).Node;
-                IGroup group = await node.JoinAsync("report");
-                _ = node.RunOnOneAsync("report", static stop => Task.Delay(Timeout.Infinite, stop));
-                await cluster.DelayAsync(Seconds(3));
-                Assert.That(Crew.Keys.Select(key => group.View.FindOwner(key)!.Name), Does.Contain(name));
-            }
-        });
-
-    [Test]
     public Task Only_instance_should_own_all_keys_while_it_starts() =>
         TestCluster.RunAsync(seed: 3, static async cluster =>
         {

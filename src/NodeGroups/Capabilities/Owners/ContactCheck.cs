@@ -33,7 +33,7 @@ internal sealed class ContactCheck(NodeId self, IGroup group, OwnerPeers peers, 
             tick = Task.Delay(s_interval, time, stop);
 
             // With too few members in view, no job runs anyway.
-            GroupView view = group.View.Workers;
+            GroupView view = group.View.Candidates;
             if (view.Members.Count < minimum)
             {
                 continue;

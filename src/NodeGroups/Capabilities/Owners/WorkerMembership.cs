@@ -8,16 +8,19 @@ namespace NodeGroups.Owners;
 /// <param name="node">The node.</param>
 /// <param name="group">The group.</param>
 /// <param name="context">The node's parts; null if the node is a fake, or an application's wrapper.</param>
-internal sealed class WorkerMembership(INode node, GroupName group, NodeContext? context)
+/// <param name="isSingleJob">Whether the node joins as a candidate, and works only after <see
+/// cref="SetWorking"/>.</param>
+internal sealed class WorkerMembership(INode node, GroupName group, NodeContext? context, bool isSingleJob)
 {
     private IGroup? _handle;
+    private bool _isWorking;
 
     /// <summary>Gets the node's parts. After a join, only a fake has none, because a wrapper of a real node still
     /// returns real groups.</summary>
     public NodeContext? Context { get; private set; } = context;
 
-    /// <summary>Gets whether this node has announced that it runs the jobs. The first join of a wrapper cannot announce
-    /// that.</summary>
+    /// <summary>Gets whether this node has announced that it runs the jobs, or is a candidate. The first join of a
+    /// wrapper cannot announce that.</summary>
     public bool IsWorker { get; private set; }
 
     public async Task<IGroup> JoinAsync(bool isWorker, CancellationToken cancellationToken)
@@ -38,6 +41,16 @@ internal sealed class WorkerMembership(INode node, GroupName group, NodeContext?
         return _handle;
     }
 
+    /// <summary>Turns a candidate into a worker, or back. It does not wait for the node's loop.</summary>
+    public void SetWorking(bool isWorking)
+    {
+        if (_isWorking != isWorking)
+        {
+            _isWorking = isWorking;
+            Context!.Runtime.Post(new AnnounceJobs(group, isWorking));
+        }
+    }
+
     public async Task LeaveAsync()
     {
         try
@@ -50,6 +63,7 @@ internal sealed class WorkerMembership(INode node, GroupName group, NodeContext?
         }
         finally
         {
+            SetWorking(false);
             Announce(isWorker: false);
         }
     }
@@ -59,7 +73,8 @@ internal sealed class WorkerMembership(INode node, GroupName group, NodeContext?
         if (Context is not null && IsWorker != isWorker)
         {
             IsWorker = isWorker;
-            Context.Runtime.Execute(new AnnounceJobs(group, isWorker));
+            Context.Runtime.Execute(
+                isSingleJob ? new AnnounceCandidate(group, isWorker) : new AnnounceJobs(group, isWorker));
         }
     }
 }

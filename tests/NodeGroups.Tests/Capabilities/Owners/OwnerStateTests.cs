@@ -5,12 +5,12 @@ namespace NodeGroups.Tests;
 internal sealed class OwnerStateTests
 {
     [Test]
-    public void Answer_with_one_number_should_be_a_probation_alone() =>
-        Assert.That(OwnerState.Read([30]), Is.EqualTo(new OwnerState(TimeSpan.FromSeconds(30))));
+    public void Answer_with_one_number_should_show_no_failure() =>
+        Assert.That(OwnerState.Read([30]), Is.EqualTo(new OwnerState(IsActive: true)));
 
     [Test]
-    public void Probation_should_be_written_first() => Assert.That(
-        new OwnerState(TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(1.5)).Write(), Is.EqualTo((ulong[])[30, 1500]));
+    public void Active_owner_should_let_a_released_node_wait_for_an_hour() => Assert.That(
+        new OwnerState(IsActive: true, TimeSpan.FromSeconds(1.5)).Write(), Is.EqualTo((ulong[])[3600, 1500]));
 
     [Test]
     public void Empty_answer_should_count_as_none() => Assert.That(OwnerState.Read([]), Is.Null);
@@ -18,5 +18,5 @@ internal sealed class OwnerStateTests
     [Test]
     public void Times_should_be_limited_and_further_numbers_ignored() => Assert.That(
         OwnerState.Read([ulong.MaxValue, ulong.MaxValue, 7]),
-        Is.EqualTo(new OwnerState(OwnerTimes.StableDuration, OwnerTimes.StableDuration)));
+        Is.EqualTo(new OwnerState(IsActive: true, OwnerTimes.StableDuration)));
 }
