@@ -22,8 +22,8 @@ public static class NodeGroupsCronExtensions
     /// <remarks>An occurrence runs <see href="../docs/cron.md#guarantees">at least once</see>, so use its time as an
     /// idempotency key. A run whose token was cancelled starts again with the same time. Any other run that throws is
     /// logged, and is not repeated. Missed occurrences become one run with the time of the latest.</remarks>
-    /// <exception cref="ArgumentException">The name or the expression is not valid, or the expression never
-    /// occurs.</exception>
+    /// <exception cref="ArgumentException">The name or the expression is not valid, or the expression is
+    /// ambiguous or never occurs.</exception>
     /// <exception cref="InvalidOperationException">A cron job with this name was already added.</exception>
     public static IServiceCollection AddNodeGroupsCronJob<TService>(
         this IServiceCollection services,

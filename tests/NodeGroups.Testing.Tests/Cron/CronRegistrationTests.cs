@@ -18,6 +18,29 @@ internal sealed class CronRegistrationTests
         () => Add(new ServiceCollection(), "nightly", expression),
         Throws.ArgumentException.With.Message.Contains("'nightly'").And.Message.Contains($"'{expression}'"));
 
+    [TestCase("0 0 9 ? * 2-6", "MON-FRI")]
+    [TestCase("0 0 15 ? * 1", "MON-FRI")]
+    [TestCase("0 15 10 ? * 6#3", "FRI#3")]
+    [TestCase("0 15 10 ? * 6L", "FRIL")]
+    [TestCase("0 6 1 * 2", "one job for each")]
+    [TestCase("0 2 1,15 * MON", "one job for each")]
+    [TestCase("0 2 */2 * MON", "one job for each")]
+    [TestCase("0 12 * * ? *", "Remove the year")]
+    [TestCase("0 18 ? * 2-6 *", "Remove the year")]
+    [TestCase("0 0 12 1/1 * ? *", "'0 0 12 1/1 * ?'")]
+    public void Expression_of_another_scheduler_should_be_refused_with_a_clear_form(string expression, string advice) =>
+        Assert.That(
+            () => Add(new ServiceCollection(), "nightly", expression),
+            Throws.ArgumentException.With.Message.Contains(advice));
+
+    [TestCase("0 9 * * 1-5")]
+    [TestCase("0 0 9 * * 1-5")]
+    [TestCase("0 5 1-7 * 2")]
+    [TestCase("0 0 9 ? * MON-FRI")]
+    [TestCase("0 15 10 ? * FRI#3")]
+    [TestCase("0 15 10 ? * FRIL")]
+    [TestCase("0 6 * * TUE#1")]
+    [TestCase("0 9 ? * MON-FRI")]
     [TestCase("0 2 * * *")]
     [TestCase(" 0  2\t* * MON-FRI\r\n")]
     [TestCase("*/5 * * * * *")]
