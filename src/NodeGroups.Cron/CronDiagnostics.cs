@@ -19,7 +19,24 @@ internal sealed partial class CronDiagnostics(string job, INode node, IServicePr
             "The runs of a cron job that have ended on this instance, tagged by outcome: `completed`, `failed` or "
             + "`interrupted`.");
 
-    public void OnWaiting(DateTimeOffset next) => LogNextRun(_logger, job, new Time(next));
+    private DateTimeOffset? _announced;
+
+    public void OnWaiting(DateTimeOffset? next)
+    {
+        if (next is { } time && time != _announced)
+        {
+            _announced = time;
+            LogNextRun(_logger, job, new Time(time));
+        }
+    }
+
+    public void OnPausing(DateTimeOffset due, int crashes) => LogPausing(_logger, job, new Time(due), crashes);
+
+    public void OnAbandoned(DateTimeOffset due, int crashes)
+    {
+        Count("failed");
+        LogAbandoned(_logger, job, new Time(due), crashes);
+    }
 
     public void OnStarting(DateTimeOffset due) => LogRunStarting(_logger, job, new Time(due));
 
@@ -44,7 +61,8 @@ internal sealed partial class CronDiagnostics(string job, INode node, IServicePr
     [LoggerMessage(1781, LogLevel.Information, "The cron job {Job} is starting its run for {Due}.")]
     private static partial void LogRunStarting(ILogger logger, string job, Time due);
 
-    /// <remarks>To retry, catch the exception in the job, or let the next run complete the work.</remarks>
+    /// <remarks>To repeat the run, use <see href="../docs/cron.md#see-a-result-and-run-a-job-again">the
+    /// CLI</see>.</remarks>
     [LoggerMessage(1782, LogLevel.Error,
         "The cron job {Job} failed in its run for {Due}. The run will not be repeated, and the job will run again at "
         + "its next occurrence.")]
@@ -54,6 +72,17 @@ internal sealed partial class CronDiagnostics(string job, INode node, IServicePr
         "The cron job {Job} was interrupted in its run for {Due}, because this instance is shutting down or has lost "
         + "the job. The job's next owner will repeat the run.")]
     private static partial void LogRunInterrupted(ILogger logger, string job, Time due, Exception? exception);
+
+    [LoggerMessage(1784, LogLevel.Warning,
+        "The run of the cron job {Job} for {Due} has lost its instance without a shutdown (crashes: {Crashes}). This "
+        + "instance will wait up to a minute before it repeats the run. Check whether the job ends its process, for "
+        + "example by using up the memory.")]
+    private static partial void LogPausing(ILogger logger, string job, Time due, int crashes);
+
+    [LoggerMessage(1785, LogLevel.Error,
+        "The run of the cron job {Job} for {Due} has lost {Crashes} instances without a shutdown, so it counts as "
+        + "failed and will not be repeated. Fix the job, and then start it with 'nodegroups cron run'.")]
+    private static partial void LogAbandoned(ILogger logger, string job, Time due, int crashes);
 
     private void Count(string outcome) => _runs?.Add(
         1,

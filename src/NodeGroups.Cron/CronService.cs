@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using NodeGroups.Values;
+using Microsoft.Extensions.Options;
 
 namespace NodeGroups.Cron;
 
@@ -8,12 +8,19 @@ namespace NodeGroups.Cron;
 /// <see cref="CronRunner"/> while this instance is that owner.</summary>
 internal sealed class CronService(CronJob job, IServiceProvider services) : BackgroundService
 {
+    /// <summary>The last instance must save the sessions within the ten seconds that Compose gives it.</summary>
+    private static readonly TimeSpan s_lastGracePeriod = TimeSpan.FromSeconds(5);
+
     private readonly INode _node = services.GetService<INode>() ?? throw new InvalidOperationException(
         $"The cron job '{job.Name}' needs a node, but none is registered. Call AddNodeGroups.");
+
+    private readonly TimeProvider _time = services.GetService<TimeProvider>() ?? TimeProvider.System;
 
     private readonly CancellationTokenSource _stopping = CancellationTokenSource.CreateLinkedTokenSource(
         services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? CancellationToken.None);
 
+    /// <summary>Cancelled when the run in progress at the shutdown has ended, or has had its time.</summary>
+    private readonly CancellationTokenSource _leaving = new();
     private Task _participating = Task.CompletedTask;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
@@ -26,12 +33,18 @@ internal sealed class CronService(CronJob job, IServiceProvider services) : Back
         }
 
         // Every instance has the progress before it is ready, so that a deployment cannot lose it.
-        ISharedValues<CronProgress> shared =
-            await _node.All.GetValuesAsync(CronProgress.Map, cancellationToken).ConfigureAwait(false);
-        CronRunner runner = new(job, _node, shared, services, _stopping.Token);
+        CronRunner runner = new(
+            job,
+            _node,
+            await _node.All.GetValuesAsync(CronProgress.Map, cancellationToken).ConfigureAwait(false),
+            await _node.All.GetValuesAsync(CronRunner.Requests, cancellationToken).ConfigureAwait(false),
+            services,
+            _stopping.Token);
 
         // Called here, so that invalid options fail the startup.
-        _participating = _node.RunOnOneAsync(job.Group, runner.RunAsync, job.Options, _stopping.Token);
+        _participating = _node.RunOnOneAsync(job.Group, runner.RunAsync, job.Options, _leaving.Token);
+        TimeSpan gracePeriod = FindGracePeriod();
+        _stopping.Token.Register(() => _ = LeaveAsync(runner, gracePeriod));
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -40,6 +53,7 @@ internal sealed class CronService(CronJob job, IServiceProvider services) : Back
         // A host can stop before ExecuteAsync has been called.
         await _stopping.CancelAsync().ConfigureAwait(false);
         await base.StopAsync(cancellationToken).ConfigureAwait(false);
+        await _leaving.CancelAsync().ConfigureAwait(false);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -48,9 +62,44 @@ internal sealed class CronService(CronJob job, IServiceProvider services) : Back
         {
             await _participating.ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (_leaving.IsCancellationRequested)
         {
             // The application is shutting down.
+        }
+    }
+
+    /// <summary>Returns half of the host's <c>ShutdownTimeout</c>.</summary>
+    private TimeSpan FindGracePeriod()
+    {
+        HostOptions host = services.GetService<IOptions<HostOptions>>()?.Value ?? new HostOptions();
+        if (host.ShutdownTimeout == Timeout.InfiniteTimeSpan)
+        {
+            // Whatever enforces the timeout in place of the host removes it after the application has configured it.
+            host = new OptionsFactory<HostOptions>(services.GetServices<IConfigureOptions<HostOptions>>(), [])
+                .Create(Options.DefaultName);
+        }
+
+        return host.ShutdownTimeout == Timeout.InfiniteTimeSpan ? host.ShutdownTimeout : host.ShutdownTimeout / 2;
+    }
+
+    /// <summary>Stays the owner while a run in progress has time to finish. Never throws.</summary>
+    private async Task LeaveAsync(CronRunner runner, TimeSpan gracePeriod)
+    {
+        using CancellationTokenSource over = new(gracePeriod, _time);
+        Task[] ends = [runner.FinishAsync(over.Token), WaitUntilLastAsync(over.Token)];
+        await Task.WhenAny(ends).ConfigureAwait(false);
+        await _leaving.CancelAsync().ConfigureAwait(false);
+        await over.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll(ends).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <remarks>The other instances leave the group as soon as their own shutdown starts.</remarks>
+    private async Task WaitUntilLastAsync(CancellationToken over)
+    {
+        await Task.Delay(s_lastGracePeriod, _time, over).ConfigureAwait(false);
+        if (_node.Groups.Find(job.Group) is { } group)
+        {
+            await group.WaitForViewAsync(static view => view.Members.Count <= 1, over).ConfigureAwait(false);
         }
     }
 }

@@ -16,12 +16,14 @@ public static class NodeGroupsCronExtensions
     /// <param name="expression">The cron expression. It has five fields, or six if the first is for seconds.</param>
     /// <param name="zone">The time zone of the expression.</param>
     /// <param name="job">The job. It gets the time of the occurrence, with the zone's offset, and a token that is
-    /// cancelled when the job moves to another instance.</param>
+    /// cancelled when the job moves to another instance. At a shutdown, a run first gets half of the host's
+    /// <c>ShutdownTimeout</c> to finish.</param>
     /// <param name="options">The options. If null, the defaults apply.</param>
     /// <returns>The same service collection.</returns>
     /// <remarks>An occurrence runs <see href="../docs/cron.md#guarantees">at least once</see>, so use its time as an
-    /// idempotency key. A run whose token was cancelled starts again with the same time. Any other run that throws is
-    /// logged, and is not repeated. Missed occurrences become one run with the time of the latest.</remarks>
+    /// idempotency key. A run whose token was cancelled, or that throws during a shutdown, starts again with the same
+    /// time. Any other run that throws is logged, and is not repeated. Missed occurrences become one run with the time
+    /// of the latest.</remarks>
     /// <exception cref="ArgumentException">The name or the expression is not valid, or the expression is
     /// ambiguous or never occurs.</exception>
     /// <exception cref="InvalidOperationException">A cron job with this name was already added.</exception>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using NodeGroups.Owners;
 
 namespace NodeGroups.Testing.Tests;
@@ -16,6 +17,8 @@ internal sealed class CronApplication(TestCluster cluster)
     public OwnerOptions? Options { get; set; }
 
     public string? DataFolder { get; set; }
+
+    public TimeSpan ShutdownTimeout { get; set; } = Seconds(30);
 
     /// <summary>Gets or sets what a run does, with its instance's clock. By default, it takes 20 seconds.</summary>
     public Func<TimeProvider, DateTimeOffset, CancellationToken, Task> Work { get; set; } =
@@ -39,6 +42,7 @@ internal sealed class CronApplication(TestCluster cluster)
             await cluster.StartAsync($"w{cluster.Hosts.Count}", host =>
             {
                 host.Services.AddNodeGroups(options => options.DataFolder = DataFolder).AddScoped<Job>();
+                host.Services.Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout);
                 host.Services.AddNodeGroupsCronJob<Job>("report", expression, zone, RunAsync, Options);
             });
         }

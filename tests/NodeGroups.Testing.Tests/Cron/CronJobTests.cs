@@ -273,6 +273,55 @@ internal sealed class CronJobTests
         Assert.That(app.Completed[^2..], Is.EqualTo([1, 2]));
     });
 
+    [Test]
+    public Task Clock_that_was_ahead_should_cost_no_occurrence([Values(1, 3)] int instances) =>
+        TestCluster.RunAsync(1, instances, static async (cluster, instances) =>
+    {
+        CronApplication app = new(cluster) { Expression = "*/5 * * * *" };
+        await app.AddAsync(instances);
+        await app.UntilSecondAsync(330);
+
+        app.Owner.ClockOffset = TimeSpan.FromHours(2);
+        await app.UntilSecondAsync(390);
+        app.Owner.ClockOffset = TimeSpan.Zero;
+
+        await app.UntilSecondAsync(950);
+        Assert.That(app.Completed, Is.EqualTo([5, 125, 10, 15]));
+    });
+
+    [Test]
+    public Task Clock_that_is_behind_should_repeat_no_occurrence() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        CronApplication app = new(cluster);
+        await app.AddAsync();
+        await app.UntilSecondAsync(330);
+
+        app.Owner.ClockOffset = TimeSpan.FromMinutes(-3);
+
+        await app.UntilSecondAsync(570);
+        Assert.That(app.Completed, Is.EqualTo([1, 2, 3, 4, 5, 6]));
+    });
+
+    [TestCase("*/5 * * * *", "*/10 * * * *", 20)]
+    [TestCase("15 * * * *", "10 * * * *", 15)]
+    public Task Changed_expression_should_keep_a_run_for_missed_occurrences(string before, string after, int minute) =>
+        TestCluster.RunAsync(1, (before, after, minute), static async (cluster, change) =>
+    {
+        CronApplication app = new(cluster) { Expression = change.before };
+        await cluster.StartAsync("keeper");
+        await app.UntilSecondAsync(11 * 60);
+        await app.AddAsync();
+        await app.UntilSecondAsync(12 * 60);
+        await cluster.StopAsync(cluster.Hosts[1]);
+        await app.UntilSecondAsync(22 * 60);
+
+        app.Expression = change.after;
+        await app.AddAsync();
+
+        await app.UntilSecondAsync(23 * 60);
+        Assert.That(app.Completed, Is.EqualTo([change.minute]));
+    });
+
     /// <remarks>Data folders keep this JSON, so every later version has to read it.</remarks>
     [Test]
     public Task Stored_progress_of_version_1_should_be_continued() => TestCluster.RunAsync(1, static async cluster =>
@@ -290,7 +339,33 @@ internal sealed class CronJobTests
         Assert.That(app.Completed, Is.EqualTo([-3, 0]));
         Assert.That(
             progress.Entries["report"].GetRawText(),
-            Is.EqualTo("""{"schedule":"* * * * * UTC","next":"2025-01-01T00:01:00+00:00","running":null}"""));
+            Does.StartWith("""{"schedule":"* * * * * UTC","next":"2025-01-01T00:01:00+00:00","running":null,"""));
+    });
+
+    [Test]
+    public Task Stored_progress_of_version_2_should_be_continued() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        const string Stored = """
+            {"schedule":"0 2 * * * UTC","next":"2025-01-01T02:00:00+00:00","running":"2024-12-31T02:00:00+00:00",
+            "since":"2024-12-01T02:00:00+00:00","instance":"web-3","runner":"000000000000000a000000000000000a",
+            "crashed":"000000000000000b000000000000000b 000000000000000c000000000000000c",
+            "request":{"id":"a","started":"2024-12-31T09:00:00+00:00"},
+            "last":{"due":"2024-12-31T02:00:00+00:00","ended":"2024-12-31T02:00:04+00:00","instance":"web-1",
+            "error":"IOException"}}
+            """;
+        TestHost keeper = await cluster.StartAsync("keeper");
+        await (await keeper.Node.All.GetValuesAsync(Progress)).SetAsync("report", JsonElement.Parse(Stored));
+        CronApplication app = new(cluster) { Expression = "0 2 * * *" };
+
+        await app.AddAsync();
+        Assert.That((await keeper.Node.GetClusterStatusAsync()).FailedCronJobs, Has.One.Contains("web-1"));
+        await app.UntilSecondAsync(10);
+
+        Assert.That((await keeper.Node.GetClusterStatusAsync()).FailedCronJobs, Is.EqualTo(
+        [
+            "The cron job report failed on web-3 at 2025-01-01 00:00:02 +00:00 because its instances kept crashing. "
+            + "Its next run is at 2025-01-01 02:00:00 +00:00.",
+        ]));
     });
 
     public sealed record Change(string Before, int OffsetBefore, string After, int OffsetAfter, double[] Expected);
