@@ -24,8 +24,9 @@ internal static class CommandSyntax
           130  The command was interrupted.
 
         Exit code 1 means that 'status' found a failed node, a call failed, a value is
-        missing or was rejected, a write was not acknowledged, or an instance of the
-        cache did not respond. 'members' exits with 0 even if some members have failed.
+        missing or was rejected, a write was not acknowledged, a cron job did not
+        start, or an instance of the cache did not respond. 'members' exits with 0 even
+        if some members have failed.
 
         """;
 
@@ -74,6 +75,13 @@ internal static class CommandSyntax
         new Command("cache", "Shows the entries, bytes and limit of the distributed cache, or clears it.")
         {
             new Command("clear", "Removes cache entries. Requires either --prefix or --all."),
+        },
+        new Command("cron", "Starts a cron job outside its schedule.")
+        {
+            new Command("run", "Starts a run now, or repeats the last run if it has failed.")
+            {
+                Value("NAME", "The name of the job."),
+            },
         },
         new Command("key", "Creates a cluster key, or shows its ID.")
         {

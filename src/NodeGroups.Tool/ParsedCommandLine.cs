@@ -54,7 +54,8 @@ internal sealed class ParsedCommandLine
                 : "A command is missing. Try nodegroups --help.");
         }
 
-        if (Command is "values" or "key" || (command.Subcommands.Count > 0 && _result.UnmatchedTokens.Count > 0))
+        if (Command is "values" or "key" or "cron"
+            || (command.Subcommands.Count > 0 && _result.UnmatchedTokens.Count > 0))
         {
             string actions = string.Join('|', command.Subcommands.Select(static action => action.Name));
             throw ToolException.Usage($"Usage: nodegroups {Command} {actions}. {AdviseHelp(command)}");

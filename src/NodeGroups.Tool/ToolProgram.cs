@@ -95,6 +95,7 @@ internal static class ToolProgram
         "send" => CallCommands.SendAsync,
         "values list" or "values get" or "values set" or "values remove" => ValueCommands.RunAsync,
         "cache" or "cache clear" => CacheCommands.RunAsync,
+        "cron run" => CronCommands.RunAsync,
         _ => CallCommands.StopAsync,
     };
 }

@@ -81,6 +81,10 @@ public sealed record ClusterStatus
     /// a key.</value>
     public string Keys { get; init; } = string.Empty;
 
+    /// <summary>Gets a description of each <see href="../docs/cron.md#see-a-result-and-run-a-job-again">cron job</see>
+    /// whose last run has failed, for at most 50 jobs.</summary>
+    public IReadOnlyList<string> FailedCronJobs { get => field ?? []; init; }
+
     /// <summary>Returns a string for display.</summary>
     /// <returns>The summary.</returns>
     public override string ToString() => Summary;
