@@ -9,6 +9,7 @@ internal sealed class ProxySender(NodeId self, Action<Member, HolderMessage> sen
 
     private readonly HashSet<(NodeId Subject, NodeId Receiver, long Epoch, ulong? AgreedView)> _sent = [];
     private long _ownEpoch;
+    private NodeId _lastLate;
 
     /// <summary>Sends each report once for each epoch of its receiver.</summary>
     /// <param name="directory">This instance's directory.</param>
@@ -22,9 +23,13 @@ internal sealed class ProxySender(NodeId self, Action<Member, HolderMessage> sen
             _ownEpoch = directory.Epoch;
         }
 
-        // An instance that shuts down cannot wait until only one member is left.
-        IEnumerable<NodeId> subjects = directory.View.Ids.Where(member => !directory.HasReported(member));
-        foreach (NodeId subject in isLast || !directory.LateMember.IsNone ? subjects.Take(LastSubjectsLimit) : [])
+        NodeId late = directory.LateMember;
+        _lastLate = late.IsNone ? _lastLate : late;
+
+        // At a shutdown, a member that was slow before can also be slow for the next owners.
+        IEnumerable<NodeId> subjects = directory.View.Ids.Where(member =>
+            isLast ? member == _lastLate || !directory.HasReported(member) : member == late);
+        foreach (NodeId subject in subjects.Take(LastSubjectsLimit))
         {
             foreach (GrantLog log in directory.Logs.SinceAgreements)
             {
