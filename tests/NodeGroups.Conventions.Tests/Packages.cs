@@ -25,7 +25,7 @@ internal static class Packages
     /// <summary>Gets the packages that connect another framework to a node.</summary>
     public static Integration[] Integrations { get; } =
     [
-        new("NodeGroups.Cron", "NodeGroups", "Cronos"),
+        new("NodeGroups.Cron", "NodeGroups", "Cronos", "Microsoft.Extensions.Hosting"),
         new("NodeGroups.FusionCache", "NodeGroups.Caching", "ZiggyCreatures.FusionCache"),
         new("NodeGroups.HybridCache", "NodeGroups.Caching", "Microsoft.Extensions.Caching.Hybrid"),
         new("NodeGroups.ServiceDiscovery", "NodeGroups", "Microsoft.Extensions.ServiceDiscovery"),
