@@ -14,7 +14,7 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
 {
     private const int LongestChangeMilliseconds = 3;
 
-    // A host has one process at a time, so no other can hold a lock.
+    // Only one process at a time uses a data folder, so no other can hold a lock.
     private readonly HashSet<string> _locked = [];
     private readonly List<Change> _changes = [];
     private volatile bool _hasEnded;
@@ -102,7 +102,8 @@ internal sealed class DiskAccess(HostDisk disk, TimeProvider clock, Deterministi
 
         public int Read(Span<byte> buffer, long offset)
         {
-            Memory<byte> rest = access.Use(() => file.GetBuffer().AsMemory((int)offset..(int)file.Length));
+            Memory<byte> rest = access.Use(() => file.GetBuffer().AsMemory(0, (int)file.Length));
+            rest = rest[(int)Math.Min(offset, rest.Length)..];
             int count = Math.Min(rest.Length, buffer.Length);
             rest.Span[..count].CopyTo(buffer);
             return count;

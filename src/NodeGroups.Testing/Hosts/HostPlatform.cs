@@ -10,11 +10,18 @@ namespace NodeGroups.Testing;
 /// <param name="clock">The clock of the process.</param>
 /// <param name="random">The random number generator of the process.</param>
 /// <param name="disk">The host's files.</param>
+/// <param name="sharedData">The data folders among the shared files.</param>
 /// <param name="world">What all hosts share.</param>
 /// <param name="endpoint">Tells how long queued work waits while the test starves the host's thread pool.</param>
 /// <param name="heapLimit">The heap limit that the node sees, in bytes.</param>
 internal sealed class HostPlatform(
-    TimeProvider clock, DeterministicRandom random, DiskAccess disk, World world, Endpoint endpoint, long heapLimit)
+    TimeProvider clock,
+    DeterministicRandom random,
+    DiskAccess disk,
+    DiskAccess sharedData,
+    World world,
+    Endpoint endpoint,
+    long heapLimit)
     : Platform(clock)
 {
     private readonly Lock _lock = new();
@@ -28,7 +35,7 @@ internal sealed class HostPlatform(
 
     public override IDisk Disk => disk;
 
-    public override ISharedDisk SharedDisk => new SharedDiskAccess(world, disk, Clock);
+    public override ISharedDisk SharedDisk => new SharedDiskAccess(world, disk, Clock, sharedData);
 
     public override void StartThread(string name, Action code)
     {

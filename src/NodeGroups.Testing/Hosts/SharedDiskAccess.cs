@@ -8,8 +8,26 @@ namespace NodeGroups.Testing;
 /// <param name="world">What all hosts share.</param>
 /// <param name="process">The process's own disk access, which knows whether the process has ended.</param>
 /// <param name="clock">The clock of the process.</param>
-internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProvider clock) : ISharedDisk
+/// <param name="data">The process's access to <see cref="World.SharedData"/>.</param>
+internal sealed class SharedDiskAccess(World world, DiskAccess process, TimeProvider clock, DiskAccess data)
+    : ISharedDisk
 {
+    public IDisk DataDisk => data;
+
+    public IReadOnlyList<string> ListDataFolders(string folder) => data.Use<string[]>(() =>
+    [
+        .. world.SharedData.Files.Keys.Select(Path.GetDirectoryName).Distinct()
+            .Where(path => Path.GetDirectoryName(path) == folder).Select(static path => Path.GetFileName(path)!),
+    ]);
+
+    public IDiskFile? OpenDataFile(string path) =>
+        data.Use(() => world.SharedData.Files.ContainsKey(path) ? data.Open(path) : null);
+
+    public void DeleteDataFolder(string path)
+    {
+        // Folders are implied by the paths of the files.
+    }
+
     public DateTimeOffset Touch(string path, byte[] content) => Use(_ =>
     {
         SharedFile file = FindOrCreate(path);

@@ -36,6 +36,9 @@ internal sealed class World
     /// <summary>Gets the files that all hosts reach. Lock it for each use.</summary>
     public SortedDictionary<string, SharedFile> SharedFiles { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Gets the data folders that hosts keep among the shared files.</summary>
+    public HostDisk SharedData { get; } = new();
+
     /// <summary>Gets the platform that gives the hosts threads; null in virtual time, which has only one.</summary>
     public Platform? Threads { get; init; }
 

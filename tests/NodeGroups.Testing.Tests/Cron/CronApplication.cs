@@ -18,6 +18,8 @@ internal sealed class CronApplication(TestCluster cluster)
 
     public string? DataFolder { get; set; }
 
+    public bool HasSeedsFolder { get; init; }
+
     public TimeSpan ShutdownTimeout { get; set; } = Seconds(30);
 
     /// <summary>Gets or sets what a run does, with its instance's clock. By default, it takes 20 seconds.</summary>
@@ -41,10 +43,14 @@ internal sealed class CronApplication(TestCluster cluster)
             (string expression, TimeZoneInfo zone) = (Expression, Zone);
             await cluster.StartAsync($"w{cluster.Hosts.Count}", host =>
             {
-                host.Services.AddNodeGroups(options => options.DataFolder = DataFolder).AddScoped<Job>();
+                host.Services.AddScoped<Job>().AddNodeGroups(options =>
+                {
+                    options.DataFolder = DataFolder;
+                    options.SeedsFolder = HasSeedsFolder ? "seeds" : null;
+                });
                 host.Services.Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout);
                 host.Services.AddNodeGroupsCronJob<Job>("report", expression, zone, RunAsync, Options);
-            });
+            }, new TestHostSetup { KeepsSeeds = HasSeedsFolder });
         }
     }
 

@@ -1,4 +1,3 @@
-using System.Reflection;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,13 +36,7 @@ internal static class DefaultSaving
 
     /// <summary>Returns whether a test runs the application, in whichever environment. Each test would otherwise load
     /// the entries of the previous test.</summary>
-    private static bool IsHostedByTest(IServiceProvider services, IHostEnvironment environment)
-    {
-        // WebApplicationFactory can also use Kestrel, but the application's assembly is never the entry assembly.
-        string application = environment.ApplicationName;
-        bool isRunByOtherProgram = application != Assembly.GetEntryAssembly()?.GetName().Name
-            && Array.Exists(AppDomain.CurrentDomain.GetAssemblies(), one => one.GetName().Name == application);
-        return isRunByOtherProgram
-            || services.GetService<IServer>()?.GetType().FullName == "Microsoft.AspNetCore.TestHost.TestServer";
-    }
+    private static bool IsHostedByTest(IServiceProvider services, IHostEnvironment environment) =>
+        DefaultStorage.IsRunByOtherProgram(environment)
+        || services.GetService<IServer>()?.GetType().FullName == "Microsoft.AspNetCore.TestHost.TestServer";
 }

@@ -1,10 +1,23 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>The file operations on a folder that all nodes share, for the seeds folder and the distributed cache's
-/// saved entries. Test clusters simulate them. Thread-safe.</summary>
+/// <summary>The file operations on a folder that all nodes share, for the seeds folder, the values in it, and the
+/// distributed cache's saved entries. Test clusters simulate them. Thread-safe.</summary>
 /// <remarks>Paths are absolute. Methods may block, and throw the usual file exceptions.</remarks>
 internal interface ISharedDisk
 {
+    /// <summary>Gets the operations for a data folder on this disk.</summary>
+    IDisk DataDisk { get; }
+
+    /// <summary>Returns the names of the subfolders that the <see cref="DataDisk"/> has created in a folder.</summary>
+    IReadOnlyList<string> ListDataFolders(string folder);
+
+    /// <summary>Opens a file of a data folder only for reading, while others may write or delete it.</summary>
+    /// <returns>Null if there is no such file.</returns>
+    IDiskFile? OpenDataFile(string path);
+
+    /// <summary>Deletes a data folder, which must be empty.</summary>
+    void DeleteDataFolder(string path);
+
     /// <summary>Overwrites the start of a file, and creates the file and its folder with the usual
     /// permissions.</summary>
     /// <returns>The file's last write time, according to the file system.</returns>

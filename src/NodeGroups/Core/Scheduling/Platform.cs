@@ -48,6 +48,9 @@ internal abstract class Platform
     /// <summary>Gets the disk of the folders that nodes share.</summary>
     public abstract ISharedDisk SharedDisk { get; }
 
+    /// <summary>Gets whether the files of <see cref="SharedDisk"/> outlive a test that hosts the application.</summary>
+    public virtual bool HasLastingFiles => false;
+
     /// <summary>Starts code that may block for long, outside the caller's execution context.</summary>
     /// <exception cref="OutOfMemoryException">The system has no free thread.</exception>
     public abstract void StartThread(string name, Action code);

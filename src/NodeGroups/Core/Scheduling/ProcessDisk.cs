@@ -101,7 +101,7 @@ internal sealed class ProcessDisk : IDisk
         return new FileStream(path, options);
     }
 
-    private sealed class OpenFile(FileStream stream) : IDiskFile
+    internal sealed class OpenFile(FileStream stream) : IDiskFile
     {
         // Each use of the stream's property costs a system call.
         private readonly SafeFileHandle _handle = stream.SafeFileHandle;

@@ -24,6 +24,8 @@ internal sealed class ProcessPlatform : Platform
 
     public override ISharedDisk SharedDisk { get; } = new ProcessSharedDisk();
 
+    public override bool HasLastingFiles => true;
+
     public override void StartThread(string name, Action code) =>
         new Thread(code.Invoke) { IsBackground = true, Name = name }.UnsafeStart();
 

@@ -6,6 +6,27 @@ namespace NodeGroups.Runtime;
 /// access.</summary>
 internal sealed class ProcessSharedDisk : ISharedDisk
 {
+    public IDisk DataDisk => ProcessDisk.Instance;
+
+    public IReadOnlyList<string> ListDataFolders(string folder) =>
+        [.. new DirectoryInfo(folder).EnumerateDirectories().Select(static one => one.Name)];
+
+    public IDiskFile? OpenDataFile(string path)
+    {
+        try
+        {
+            return new ProcessDisk.OpenFile(
+                new FileStream(
+                    path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0));
+        }
+        catch (IOException exception) when (exception is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    public void DeleteDataFolder(string path) => Directory.Delete(path);
+
     public DateTimeOffset Touch(string path, byte[] content)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

@@ -17,7 +17,7 @@ internal static class BuildTimeStart
         options.MinimumMembers = 1;
         options.Listen = NodeAddress.Loopback();
         options.Advertise = null;
-        options.DataFolder = null;
+        options.DataFolder = string.Empty;
         options.ReadyFile = null;
         options.TransportFactory = null;
 

@@ -24,7 +24,7 @@ internal static class ShortLivedNodeOptions
         options.IsSeed = false;
         options.JoinTimeout = Timeout;
         options.MinimumMembers = 1;
-        options.DataFolder = null;
+        options.DataFolder = string.Empty;
         options.ReadyFile = null;
         options.Handlers.Clear();
         options.Services.Clear();

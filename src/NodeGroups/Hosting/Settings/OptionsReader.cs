@@ -162,6 +162,11 @@ internal sealed class OptionsReader(NodeOptions options)
             {
                 SettingText.Read(child, text => ReadStrategy(child.Path, text), _problems);
             }
+            else if (name.Equals("DataFolder", StringComparison.OrdinalIgnoreCase) && child.Value is "")
+            {
+                // Unlike an unset folder, this also keeps the values out of the seeds folder.
+                options.DataFolder ??= string.Empty;
+            }
             else if (s_settings.TryGetValue(name, out Action<NodeOptions, string>? set))
             {
                 SettingText.Read(child, text => set(options, text), _problems);

@@ -109,7 +109,8 @@ internal sealed class Fleet(Shop shop)
     public async Task StopLastAsync(TestHost host)
     {
         await EndAsync(host);
-        shop.Ward.OnLastStopped(losesValues: !shop.Settings.HasDataFolder && (StandaloneHost is null || shop.Settings.Group is not null));
+        bool hasFolder = shop.Settings.HasDataFolder || shop.Settings.Seeds == SeedChoice.Folder;
+        shop.Ward.OnLastStopped(losesValues: !hasFolder && (StandaloneHost is null || shop.Settings.Group is not null));
     }
 
     /// <summary>Ends a process at once, unless it has ended or is the only one that is ready.</summary>

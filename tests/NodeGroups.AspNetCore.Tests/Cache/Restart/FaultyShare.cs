@@ -23,6 +23,14 @@ internal sealed class FaultyShare(ISharedDisk disk) : ISharedDisk
     /// <summary>Gets or sets what returns the delay of the next step, or null for none.</summary>
     public Func<Task?> Delay { get; set; } = static () => null;
 
+    public IDisk DataDisk => disk.DataDisk;
+
+    public IReadOnlyList<string> ListDataFolders(string folder) => disk.ListDataFolders(folder);
+
+    public IDiskFile? OpenDataFile(string path) => disk.OpenDataFile(path);
+
+    public void DeleteDataFolder(string path) => disk.DeleteDataFolder(path);
+
     public Task<T> RunAsync<T>(Func<T> work)
     {
         if (--StepsLeft < 0)

@@ -30,6 +30,10 @@ internal sealed class FolderState(StoreLimits limits)
     /// <summary>Gets the size of the lines, excluding headers, lineages and the stamps of pruned tombstones.</summary>
     public long Bytes => _unknownBytes + _groups.Values.Sum(static group => group.Bytes);
 
+    public IEnumerable<GroupName> Groups => _groups.Keys;
+
+    public bool HasUnknownLines => _unknownLines.Count > 0;
+
     public int UnwrittenCount => _groups.Values.Sum(static group => group.UnwrittenCount);
 
     public bool IsWritten => _groups.Values.All(static group => group.IsWritten);

@@ -46,4 +46,15 @@ internal static partial class StorageLog
 
     [LoggerMessage(1728, LogLevel.Information, "Copied the files of the data folder to {Files}.")]
     public static partial void CopiedAside(ILogger logger, string files);
+
+    [LoggerMessage(1729, LogLevel.Warning,
+        "This node cannot store shared values in the seeds folder, so a restart of all nodes will lose them. Set "
+        + "DataFolder to a local folder, or to an empty string to store nothing. Reason: {Reason}")]
+    public static partial void NoDefaultFolder(ILogger logger, string reason);
+
+    /// <remarks>To read another user's folder, run all instances as the same user.</remarks>
+    [LoggerMessage(1730, LogLevel.Warning,
+        "Could not merge all shared values in {Folder}, so this node may lack some. That folder stays until you delete "
+        + "it. Check the values. Reason: {Reason}")]
+    public static partial void NotMerged(ILogger logger, string folder, string reason);
 }

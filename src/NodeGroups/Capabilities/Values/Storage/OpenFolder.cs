@@ -7,7 +7,10 @@ namespace NodeGroups.Storage;
 /// <summary>A data folder that this node has locked, checked and read. Disposing releases it.</summary>
 internal sealed class OpenFolder : IDisposable
 {
-    private static readonly string[] s_names = ["values-a", "values-b"];
+    public const string LockName = "lock";
+
+    public static readonly string[] FileNames = ["values-a", "values-b"];
+
     private static readonly string[] s_compressed = [".gz", ".zip", ".bz2", ".xz", ".zst"];
 
     private readonly IDisk _disk;
@@ -85,7 +88,7 @@ internal sealed class OpenFolder : IDisposable
     private void Lock()
     {
         _disk.CreateFolder(_path);
-        string path = Path.Combine(_path, "lock");
+        string path = Path.Combine(_path, LockName);
         _handles.Push(_disk.TryLock(path) ?? throw Refuse(
             "is in use by another node. Stop that node, or give each node its own folder.", isInUse: true));
 
@@ -102,7 +105,7 @@ internal sealed class OpenFolder : IDisposable
         // A missing file is created only after the other file has shown that this node may use the folder.
         IReadOnlyList<string> present = _disk.ListFiles(_path);
         List<(string Name, IDiskFile File, FileScan Scan)> files = [];
-        files.AddRange(s_names.Intersect(present).Select(Open));
+        files.AddRange(FileNames.Intersect(present).Select(Open));
         if (FindUnreadable(files, present) is { } unreadable)
         {
             throw Refuse($"has no readable header in {unreadable}. Restore both files exactly as a node wrote them "
@@ -110,7 +113,7 @@ internal sealed class OpenFolder : IDisposable
                 + "the values from the other members.");
         }
 
-        files.AddRange(s_names.Except(present).Select(Open));
+        files.AddRange(FileNames.Except(present).Select(Open));
         foreach ((int i, (string name, IDiskFile file, FileScan scan)) in files.Index())
         {
             // A switch leaves a file without a header for a moment, but then the other has the entries.
@@ -146,7 +149,7 @@ internal sealed class OpenFolder : IDisposable
     private string? FindUnreadable(
         List<(string Name, IDiskFile File, FileScan Scan)> files, IReadOnlyList<string> present) =>
         files.Find(file => file.Scan.IsConverted || (_header is null && file.Scan.HasContent)).Name
-        ?? s_names.Except(present).SelectMany(static name => s_compressed.Select(ending => name + ending))
+        ?? FileNames.Except(present).SelectMany(static name => s_compressed.Select(ending => name + ending))
             .FirstOrDefault(present.Contains);
 
     private void Check(HeaderLine header, string cluster)
