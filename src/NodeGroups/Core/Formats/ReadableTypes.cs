@@ -32,6 +32,20 @@ internal static class ReadableTypes
     public static bool IsBuiltIn(JsonConverter converter) =>
         converter.GetType().Assembly == typeof(JsonConverter).Assembly;
 
+    /// <summary>Reads a sample, because metadata does not say which collections and converters can read.</summary>
+    public static Exception? Probe(JsonTypeInfo json, ReadOnlySpan<byte> sample)
+    {
+        try
+        {
+            JsonSerializer.Deserialize(sample, json);
+            return null;
+        }
+        catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
+        {
+            return exception;
+        }
+    }
+
     private static bool CanRead(JsonPropertyInfo property, HashSet<Type> seen) =>
         property.CustomConverter is not null || CanRead(property.PropertyType, property.Options, seen);
 
@@ -79,18 +93,4 @@ internal static class ReadableTypes
     /// <summary>Returns whether reading a sample succeeds, or fails only because of the sample.</summary>
     private static bool IsSupported(JsonTypeInfo json, ReadOnlySpan<byte> sample) =>
         Probe(json, sample) is null or JsonException or FormatException or ArgumentException;
-
-    /// <summary>Reads a sample, because metadata does not say which collections and converters can read.</summary>
-    private static Exception? Probe(JsonTypeInfo json, ReadOnlySpan<byte> sample)
-    {
-        try
-        {
-            JsonSerializer.Deserialize(sample, json);
-            return null;
-        }
-        catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
-        {
-            return exception;
-        }
-    }
 }

@@ -33,6 +33,8 @@ internal sealed record Stray(string Name) : Animal(Name)
     public int Seen { get; init; }
 }
 
+internal sealed record Discounted(int Id, decimal? Discount);
+
 internal sealed record Kennel(Animal[] Animals);
 
 [JsonDerivedType(typeof(Circle), "circle")]
@@ -151,6 +153,7 @@ internal sealed record Batch<T>(T[] Charges);
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(Animal))]
 [JsonSerializable(typeof(Kennel))]
+[JsonSerializable(typeof(Discounted))]
 [JsonSerializable(typeof(IEnumerable<Animal>))]
 [JsonSerializable(typeof(Litter))]
 [JsonSerializable(typeof(Figure))]

@@ -181,6 +181,21 @@ internal sealed class WholeValueTests(bool isGenerated)
         }
     }
 
+    [TestCase("""{"id":1,"note":"fragile"}""", true)]
+    [TestCase("""{"id":1,"note":null}""", true)]
+    [TestCase("""{"id":1,"lines":[1],"isEmpty":false}""", true)]
+    [TestCase("""{"id":1,"note":"fragile","rebate":5}""", false)]
+    [TestCase("""{"number":null,"discount":5}""", false)]
+    public void Added_nullable_parameter_should_fail_only_if_it_can_be_a_renaming(string json, bool isRead)
+    {
+        ValueFormat<Discounted> format = Declare<Discounted>().Format;
+        for (int i = 0; i < 3; i++)
+        {
+            Assert.That(format.TryRead(Encoding.UTF8.GetBytes(json), out Discounted? read), Is.EqualTo(isRead));
+            Assert.That(read, Is.EqualTo(isRead ? new Discounted(1, null) : null));
+        }
+    }
+
     private Topic<T> Declare<T>() => isGenerated
         ? Topic.Create("values", (JsonTypeInfo<T>)SampleJson.Default.GetTypeInfo(typeof(T))!)
         : Topic.Create<T>("values");
