@@ -27,13 +27,32 @@ internal record Animal(string Name);
 
 internal sealed record Dog(string Name, string Breed) : Animal(Name);
 
-internal sealed record Stray(string Name) : Animal(Name)
+internal sealed record Stray(string Name) : Animal(Name);
+
+internal class Tariff
 {
+    public int Percent { get; set; }
+
+    public virtual int Apply(int price) => price - (price * Percent / 100);
+
+    internal sealed class Free : Tariff
+    {
+        public override int Apply(int price) => 0;
+    }
+}
+
+internal sealed class HalfPrice : Tariff
+{
+    public HalfPrice() => Percent = 50;
+
     [JsonIgnore]
     public int Seen { get; init; }
+
+    public override string ToString() => "half";
 }
 
 internal sealed record Discounted(int Id, decimal? Discount);
+
 
 internal sealed record Kennel(Animal[] Animals);
 
@@ -153,6 +172,7 @@ internal sealed record Batch<T>(T[] Charges);
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(Animal))]
 [JsonSerializable(typeof(Kennel))]
+[JsonSerializable(typeof(Tariff))]
 [JsonSerializable(typeof(Discounted))]
 [JsonSerializable(typeof(IEnumerable<Animal>))]
 [JsonSerializable(typeof(Litter))]

@@ -9,7 +9,7 @@ namespace NodeGroups.Tests.Values.Whole;
 internal sealed class ValueGenerator(int seed, ValueGenerator.ICheck check)
 {
     private const int SafeShapes = 20;
-    private const int RiskyShapes = 10;
+    private const int RiskyShapes = 11;
 
     private readonly Random _random = new(seed);
 
@@ -102,7 +102,7 @@ internal sealed class ValueGenerator(int seed, ValueGenerator.ICheck check)
             8 => () => Wrap(() => new PublicField<T> { Value = next() }, depth),
             9 => () => Wrap(() => new ReadOnlyField<T>(next()), depth),
             10 => () => Wrap(() => new Cached<T> { Value = next() }, depth),
-            11 => () => Wrap<Positional<T>>(() => new Stateless<T>(next()), depth),
+            11 => () => Wrap<PrivateSetter<T>>(() => With(new InheritedSetter<T>(), made => made.Put(next())), depth),
             12 => () => Wrap(() => (next(), "second"), depth),
             13 => () => Wrap(() => new { Value = next() }, depth),
             14 => () => Wrap(() => new[] { next(), next() }, depth),
@@ -128,6 +128,7 @@ internal sealed class ValueGenerator(int seed, ValueGenerator.ICheck check)
             6 => () => Risk<IHolder<T>>("IHolder", () => new Holder<T>(next()), depth),
             7 => () => Risk("Secret", () => With(new Secret<T>(), made => made.Put(next())), depth),
             8 => () => Risk("Unbound", () => new Unbound<T>(next()), depth),
+            9 => () => Risk<Positional<T>>("its class", () => new Stateless<T>(next()), depth),
             _ => () => Risk("ReadOnlyCollection", () => new List<T> { next() }.AsReadOnly(), depth),
         };
         wrap();

@@ -1,4 +1,6 @@
 using System.Numerics;
+using System.Reflection;
+using System.Reflection.Emit;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -27,7 +29,7 @@ internal sealed class WholeValueTests(bool isGenerated)
     [Test]
     public void Json_should_be_that_of_the_declared_metadata()
     {
-        Kennel kennel = new([new Animal("a"), new Stray("b")]);
+        Kennel kennel = new([new Animal("a"), new Animal("b")]);
         Topic<Kennel> topic = Declare<Kennel>();
         Assert.That(topic.Format.Write(kennel), Is.EqualTo(JsonSerializer.SerializeToUtf8Bytes(kennel, topic.Message)));
     }
@@ -41,6 +43,8 @@ internal sealed class WholeValueTests(bool isGenerated)
         {
             AssertRefused<Animal>(new Dog("a", "pug"), "Breed", "[JsonDerivedType(typeof(Dog)");
             AssertRefused(new Kennel([new Dog("a", "pug")]), "$.Animals", "[JsonDerivedType(typeof(Dog)");
+            AssertRefused<Animal>(new Stray("a"), "without its class", "[JsonDerivedType(typeof(Stray)");
+            AssertRefused<Tariff>(new Tariff.Free(), "its own Apply", "[JsonDerivedType(typeof(Tariff.Free)");
             AssertRefused<Figure>(new Square(2), "Side", "[JsonDerivedType(typeof(Square), \"Square\")]");
             AssertRefused(new Balance("a", 12345), "$.Amount", "JsonConverter");
             AssertRefused(new Stack<int>([1, 2, 3]), "Stack<Int32>", "Use a list");
@@ -55,7 +59,7 @@ internal sealed class WholeValueTests(bool isGenerated)
     {
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(Send<Animal>(new Stray("a") { Seen = 1 }), Is.EqualTo(new Animal("a")));
+            Assert.That(Send<Tariff>(new HalfPrice { Seen = 1 }).Apply(10), Is.EqualTo(5));
             Assert.That(Send<Figure>(new Circle(2)), Is.EqualTo(new Circle(2)));
             Assert.That(Send(new Balance("a", 0)).Owner, Is.EqualTo("a"));
             Assert.That(Send(new Litter(default)).Young.IsDefault);
@@ -194,6 +198,18 @@ internal sealed class WholeValueTests(bool isGenerated)
             Assert.That(format.TryRead(Encoding.UTF8.GetBytes(json), out Discounted? read), Is.EqualTo(isRead));
             Assert.That(read, Is.EqualTo(isRead ? new Discounted(1, null) : null));
         }
+    }
+
+    [Test]
+    public void Advice_for_a_proxy_should_name_its_entity()
+    {
+        Type proxy = AssemblyBuilder.DefineDynamicAssembly(new("Proxies"), AssemblyBuilderAccess.RunAndCollect)
+            .DefineDynamicModule("Proxies").DefineType("Proxy", TypeAttributes.Public, typeof(BadImageFormatException))
+            .CreateType();
+
+        Assert.That(
+            Subclasses.DescribeLoss(proxy, typeof(SystemException)),
+            Does.Contain("typeof(BadImageFormatException)").And.Contain("FallBackToNearestAncestor"));
     }
 
     private Topic<T> Declare<T>() => isGenerated
