@@ -33,14 +33,26 @@ internal static class JsonCopies
     }
 
     /// <summary>Returns whether two values have the same JSON, apart from their computed properties.</summary>
-    public static bool HaveSameState(object one, object other, JsonTypeInfo type)
+    public static bool HaveSameState(object one, object other, JsonTypeInfo type) =>
+        WriteState(one, type).AsSpan().SequenceEqual(WriteState(other, type));
+
+    /// <summary>Runs an object's constructor again, with copies of its arguments; null if that fails.</summary>
+    public static object? TryCreateAnother(object value, JsonTypeInfo type)
     {
-        JsonTypeInfo state = s_stateOnly
-            .GetValue(type.Options, static declared => CreateOptions(declared, HoldsState))
-            .GetTypeInfo(type.Type);
-        return JsonSerializer.SerializeToUtf8Bytes(one, state).AsSpan()
-            .SequenceEqual(JsonSerializer.SerializeToUtf8Bytes(other, state));
+        try
+        {
+            return type.CreateObject?.Invoke() ?? JsonSerializer.Deserialize(WriteState(value, type), type);
+        }
+        catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
+        {
+            return null;
+        }
     }
+
+    private static byte[] WriteState(object value, JsonTypeInfo type) => JsonSerializer.SerializeToUtf8Bytes(
+        value,
+        s_stateOnly.GetValue(type.Options, static declared => CreateOptions(declared, HoldsState))
+            .GetTypeInfo(type.Type));
 
     private static bool HoldsState(JsonTypeInfo type, JsonPropertyInfo property) => HiddenSetters.HoldsState(property);
 }

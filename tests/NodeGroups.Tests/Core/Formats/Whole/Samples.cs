@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -53,6 +54,31 @@ internal sealed class HalfPrice : Tariff
 
 internal sealed record Discounted(int Id, decimal? Discount);
 
+
+internal sealed class Outcome(int code)
+{
+    public static List<string> None { get; } = [];
+
+    public int Code => code;
+
+    public List<string> Errors { get; } = None;
+}
+
+internal sealed class Observed
+{
+    public Observed(int id)
+    {
+        Id = id;
+        Lines.CollectionChanged += (_, _) => Changes++;
+    }
+
+    public int Id { get; }
+
+    public ObservableCollection<int> Lines { get; } = [];
+
+    [JsonIgnore]
+    public int Changes { get; private set; }
+}
 
 internal sealed record Kennel(Animal[] Animals);
 
@@ -172,6 +198,8 @@ internal sealed record Batch<T>(T[] Charges);
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(Animal))]
 [JsonSerializable(typeof(Kennel))]
+[JsonSerializable(typeof(Outcome))]
+[JsonSerializable(typeof(Observed))]
 [JsonSerializable(typeof(Tariff))]
 [JsonSerializable(typeof(Discounted))]
 [JsonSerializable(typeof(IEnumerable<Animal>))]

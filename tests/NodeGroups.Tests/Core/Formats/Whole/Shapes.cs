@@ -61,6 +61,17 @@ internal sealed class ReadOnlyField<T>
     public ReadOnlyField(T first) => Value = first;
 }
 
+internal sealed class SharedEmpty<T>
+{
+    private static readonly List<T> s_none = [];
+
+    public SharedEmpty() => Items = s_none;
+
+    public SharedEmpty(T item) => Items = [item];
+
+    public List<T> Items { get; }
+}
+
 internal sealed class Cached<T>
 {
     private string? _text;

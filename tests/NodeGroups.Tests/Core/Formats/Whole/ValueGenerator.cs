@@ -8,7 +8,7 @@ namespace NodeGroups.Tests.Values.Whole;
 /// <summary>Generates a nested type of ordinary C# with a value, and passes both to a check.</summary>
 internal sealed class ValueGenerator(int seed, ValueGenerator.ICheck check)
 {
-    private const int SafeShapes = 20;
+    private const int SafeShapes = 21;
     private const int RiskyShapes = 11;
 
     private readonly Random _random = new(seed);
@@ -110,6 +110,7 @@ internal sealed class ValueGenerator(int seed, ValueGenerator.ICheck check)
             16 => () => Wrap(() => new Dictionary<string, T> { ["a"] = next(), ["B"] = next() }, depth),
             17 => () => Wrap(() => ImmutableList.Create(next(), next()), depth),
             18 => () => Wrap(() => new Queue<T>([next(), next()]), depth),
+            19 => () => Wrap(() => new[] { new SharedEmpty<T>(next()), new SharedEmpty<T>() }, depth),
             _ => () => Wrap(() => KeyValuePair.Create(3, next()), depth),
         };
         wrap();

@@ -212,6 +212,17 @@ internal sealed class WholeValueTests(bool isGenerated)
             Does.Contain("typeof(BadImageFormatException)").And.Contain("FallBackToNearestAncestor"));
     }
 
+    [Test]
+    public void Reading_should_fill_an_own_collection_but_no_shared_one()
+    {
+        Assert.That(
+            Declare<Outcome>().Format.TryRead("""{"code":2,"errors":["declined"]}"""u8.ToArray(), out Outcome? read));
+
+        Assert.That(read!.Errors, Is.EqualTo(["declined"]));
+        Assert.That(Outcome.None, Is.Empty);
+        Assert.That(Send(new Observed(1) { Lines = { 4, 5 } }).Changes, Is.EqualTo(2));
+    }
+
     private Topic<T> Declare<T>() => isGenerated
         ? Topic.Create("values", (JsonTypeInfo<T>)SampleJson.Default.GetTypeInfo(typeof(T))!)
         : Topic.Create<T>("values");
