@@ -37,11 +37,15 @@ internal static class JsonCopies
         WriteState(one, type).AsSpan().SequenceEqual(WriteState(other, type));
 
     /// <summary>Runs an object's constructor again, with copies of its arguments; null if that fails.</summary>
-    public static object? TryCreateAnother(object value, JsonTypeInfo type)
+    public static object? TryCreateAnother(object value, JsonTypeInfo type) =>
+        Try(() => type.CreateObject?.Invoke() ?? JsonSerializer.Deserialize(WriteState(value, type), type));
+
+    /// <summary>Runs a step that reading does not need, and that the application's code may reject.</summary>
+    public static object? Try(Func<object?> step)
     {
         try
         {
-            return type.CreateObject?.Invoke() ?? JsonSerializer.Deserialize(WriteState(value, type), type);
+            return step();
         }
         catch (Exception exception) when (exception.GetType() != typeof(OutOfMemoryException))
         {

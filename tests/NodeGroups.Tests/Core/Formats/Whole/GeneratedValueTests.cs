@@ -37,7 +37,7 @@ internal sealed class GeneratedValueTests
                 return string.Create(CultureInfo.InvariantCulture, $"'{value}'");
             case IEnumerable items:
                 object? total = value.GetType().GetProperty(nameof(Page<>.Total))?.GetValue(value);
-                return $"{total}[{string.Join(", ", items.Cast<object>().Select(Print))}]";
+                return $"{total}{(value as IDictionary)?.Contains("A")}[{string.Join(", ", items.Cast<object>().Select(Print))}]";
             default:
                 List<string> fields = [];
                 for (Type? level = value.GetType(); level is not null; level = level.BaseType)

@@ -80,6 +80,19 @@ internal sealed class Observed
     public int Changes { get; private set; }
 }
 
+internal sealed class Limits
+{
+    public Dictionary<string, int> Rates { get; set; } = new(StringComparer.OrdinalIgnoreCase);
+
+    public ISet<string> Banned { get; set; } = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+}
+
+internal sealed record Regional(int Id)
+{
+    public ImmutableDictionary<string, int> Rates { get; init; } =
+        ImmutableDictionary.Create<string, int>(StringComparer.OrdinalIgnoreCase);
+}
+
 internal sealed record Kennel(Animal[] Animals);
 
 [JsonDerivedType(typeof(Circle), "circle")]
@@ -198,6 +211,8 @@ internal sealed record Batch<T>(T[] Charges);
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(Animal))]
 [JsonSerializable(typeof(Kennel))]
+[JsonSerializable(typeof(Limits))]
+[JsonSerializable(typeof(Regional))]
 [JsonSerializable(typeof(Outcome))]
 [JsonSerializable(typeof(Observed))]
 [JsonSerializable(typeof(Tariff))]

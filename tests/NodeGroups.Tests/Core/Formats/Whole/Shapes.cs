@@ -72,6 +72,11 @@ internal sealed class SharedEmpty<T>
     public List<T> Items { get; }
 }
 
+internal sealed class Caseless<T>
+{
+    public Dictionary<string, T> Items { get; set; } = new(StringComparer.OrdinalIgnoreCase);
+}
+
 internal sealed class Cached<T>
 {
     private string? _text;

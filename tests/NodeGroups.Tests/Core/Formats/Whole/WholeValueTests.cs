@@ -223,6 +223,19 @@ internal sealed class WholeValueTests(bool isGenerated)
         Assert.That(Send(new Observed(1) { Lines = { 4, 5 } }).Changes, Is.EqualTo(2));
     }
 
+    [Test]
+    public void Collection_with_a_setter_should_keep_its_comparer_unless_keys_collide()
+    {
+        Limits read = Send(new Limits { Rates = { ["EU"] = 1 }, Banned = { "Eve" } });
+        Limits colliding =
+            Send(new Limits { Rates = new() { ["a"] = 1, ["A"] = 2 }, Banned = new HashSet<string> { "a", "A" } });
+        Regional regional = new(1);
+
+        Assert.That((read.Rates["eu"], read.Banned.Contains("eve")), Is.EqualTo((1, true)));
+        Assert.That((colliding.Rates.Count, colliding.Banned.Count), Is.EqualTo((2, 2)));
+        Assert.That(Send(regional with { Rates = regional.Rates.Add("EU", 1) }).Rates["eu"], Is.EqualTo(1));
+    }
+
     private Topic<T> Declare<T>() => isGenerated
         ? Topic.Create("values", (JsonTypeInfo<T>)SampleJson.Default.GetTypeInfo(typeof(T))!)
         : Topic.Create<T>("values");
