@@ -8,10 +8,12 @@ namespace NodeGroups;
 /// delegate.</summary>
 internal static class DataTypes
 {
-    /// <summary>Returns whether each value of a type can surely be written and read.</summary>
-    /// <param name="type">The type.</param>
+    /// <summary>Returns whether the values of a field can be written and read. A read-only <c>object</c> is a
+    /// lock.</summary>
+    /// <param name="field">The field.</param>
     /// <param name="options">Options that include fields.</param>
-    public static bool Contains(Type type, JsonSerializerOptions options) => IsData(type, options, []);
+    public static bool Contains(FieldInfo field, JsonSerializerOptions options) =>
+        field.FieldType == typeof(object) ? !field.IsInitOnly : IsData(field.FieldType, options, []);
 
     /// <param name="type">The type.</param>
     /// <param name="options">The source of metadata.</param>
@@ -43,9 +45,8 @@ internal static class DataTypes
             && IsData(type.ElementType!, type.Options, known),
     };
 
-    /// <summary>Returns whether a type may hold any value, or none that can be written.</summary>
-    private static bool IsOpaque(Type type) =>
-        type == typeof(object) || type == typeof(JsonElement) || type == typeof(nint) || type == typeof(nuint)
+    /// <summary>Returns whether a type has no value that can be written.</summary>
+    private static bool IsOpaque(Type type) => type == typeof(nint) || type == typeof(nuint)
         || type.IsAssignableTo(typeof(Delegate)) || type.IsAssignableTo(typeof(MemberInfo));
 
     private static JsonTypeInfo? Find(Type type, JsonSerializerOptions options)

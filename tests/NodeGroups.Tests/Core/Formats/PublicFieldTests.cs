@@ -58,7 +58,6 @@ internal sealed class PublicFieldTests
             Name = "child",
             Parent = parent,
             Changed = () => { },
-            Tag = parent,
             Clock = TimeProvider.System.CreateTimer(_ => { }, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan),
             Gate = new SemaphoreSlim(1),
             Level = 3,
@@ -131,7 +130,7 @@ internal sealed class PublicFieldTests
         public Branch? Parent;
         public List<Branch> Children = [];
         public Action? Changed;
-        public object? Tag;
+        public readonly object Sync = new();
         public ITimer? Clock;
         public SemaphoreSlim? Gate;
         public int Level;

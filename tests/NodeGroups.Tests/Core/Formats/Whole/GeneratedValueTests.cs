@@ -2,6 +2,7 @@ using System.Collections;
 using System.Globalization;
 using System.Reflection;
 using System.Text;
+using System.Text.Json;
 using NodeGroups.Runtime;
 
 namespace NodeGroups.Tests.Values.Whole;
@@ -33,7 +34,7 @@ internal sealed class GeneratedValueTests
     {
         switch (value)
         {
-            case null or string or StringBuilder or IFormattable:
+            case null or string or StringBuilder or IFormattable or JsonElement:
                 return string.Create(CultureInfo.InvariantCulture, $"'{value}'");
             case IEnumerable items:
                 object? total = value.GetType().GetProperty(nameof(Page<>.Total))?.GetValue(value);

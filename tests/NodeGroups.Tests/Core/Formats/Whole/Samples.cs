@@ -93,6 +93,15 @@ internal sealed record Regional(int Id)
         ImmutableDictionary.Create<string, int>(StringComparer.OrdinalIgnoreCase);
 }
 
+internal sealed class Tagged
+{
+    public object? Tag;
+    public Dictionary<string, object>? Extras;
+    public JsonElement Unset;
+
+    public int Id { get; set; }
+}
+
 internal sealed record Kennel(Animal[] Animals);
 
 [JsonDerivedType(typeof(Circle), "circle")]
@@ -211,6 +220,7 @@ internal sealed record Batch<T>(T[] Charges);
 [JsonSerializable(typeof(Order))]
 [JsonSerializable(typeof(Animal))]
 [JsonSerializable(typeof(Kennel))]
+[JsonSerializable(typeof(Tagged))]
 [JsonSerializable(typeof(Limits))]
 [JsonSerializable(typeof(Regional))]
 [JsonSerializable(typeof(Outcome))]

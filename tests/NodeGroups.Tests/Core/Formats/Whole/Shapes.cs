@@ -77,6 +77,13 @@ internal sealed class Caseless<T>
     public Dictionary<string, T> Items { get; set; } = new(StringComparer.OrdinalIgnoreCase);
 }
 
+internal sealed class ObjectField<T>
+{
+    public object? Tag;
+
+    public T? Value { get; set; }
+}
+
 internal sealed class Cached<T>
 {
     private string? _text;

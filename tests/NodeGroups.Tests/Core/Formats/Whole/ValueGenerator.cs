@@ -8,7 +8,7 @@ namespace NodeGroups.Tests.Values.Whole;
 /// <summary>Generates a nested type of ordinary C# with a value, and passes both to a check.</summary>
 internal sealed class ValueGenerator(int seed, ValueGenerator.ICheck check)
 {
-    private const int SafeShapes = 22;
+    private const int SafeShapes = 23;
     private const int RiskyShapes = 11;
 
     private readonly Random _random = new(seed);
@@ -112,6 +112,7 @@ internal sealed class ValueGenerator(int seed, ValueGenerator.ICheck check)
             18 => () => Wrap(() => new Queue<T>([next(), next()]), depth),
             19 => () => Wrap(() => new[] { new SharedEmpty<T>(next()), new SharedEmpty<T>() }, depth),
             20 => () => Wrap(() => new Caseless<T> { Items = { ["a"] = next() } }, depth),
+            21 => () => Wrap(() => new ObjectField<T> { Value = next(), Tag = "tag" }, depth),
             _ => () => Wrap(() => KeyValuePair.Create(3, next()), depth),
         };
         wrap();

@@ -236,6 +236,20 @@ internal sealed class WholeValueTests(bool isGenerated)
         Assert.That(Send(regional with { Rates = regional.Rates.Add("EU", 1) }).Rates["eu"], Is.EqualTo(1));
     }
 
+    [Test]
+    public void Object_field_should_travel_as_a_property_does_or_ask_for_IncludeFields()
+    {
+        Tagged tagged = new() { Tag = "a", Extras = new() { ["b"] = 2 }, Unset = default };
+        if (isGenerated)
+        {
+            AssertRefused(tagged, "Tag", "IncludeFields");
+            return;
+        }
+
+        Assert.That(Send(tagged).Tag, Is.TypeOf<JsonElement>());
+        Assert.That($"{Send(tagged).Tag} {Send(tagged).Extras!["b"]}", Is.EqualTo("a 2"));
+    }
+
     private Topic<T> Declare<T>() => isGenerated
         ? Topic.Create("values", (JsonTypeInfo<T>)SampleJson.Default.GetTypeInfo(typeof(T))!)
         : Topic.Create<T>("values");
