@@ -4,6 +4,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace NodeGroups;
 
 /// <summary>Lists the objects in a JSON value that receivers read, each with the metadata that reads it.</summary>
+/// <remarks>The serializer does not report which properties an object had. <see cref="JsonShape"/> needs them to find a
+/// renamed parameter, and <see cref="JsonRoundTrip"/> to find a property that would arrive changed.</remarks>
 internal static class JsonObjects
 {
     /// <param name="value">The object.</param>

@@ -1,7 +1,10 @@
 namespace NodeGroups;
 
-/// <summary>The ways to find out that JSON has no renamed parameter, from the cheapest to the most tolerant. A renaming
-/// shows as an unknown property together with a missing parameter, so the absence of either excludes it.</summary>
+/// <summary>Lets a <see cref="JsonReceiver{T}"/> reject a renamed parameter without parsing each value twice. Such a
+/// parameter would silently arrive as zero or null.</summary>
+/// <remarks>A renaming shows as an unknown property together with a missing parameter, so the absence of either
+/// excludes
+/// it. A receiver starts with the cheapest check, and moves to the next when a valid value fails it.</remarks>
 internal enum ShapeCheck
 {
     /// <summary>The serializer fails for an unknown property, which costs nothing.</summary>
