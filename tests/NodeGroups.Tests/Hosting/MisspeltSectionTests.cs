@@ -6,14 +6,14 @@ namespace NodeGroups.Tests;
 /// <summary>A section that was meant for the node, but that nothing reads, fails the startup.</summary>
 internal sealed class MisspeltSectionTests
 {
-    [TestCase("NodeGroups", "NodeGroup:Name", "has no section NodeGroups. Did you mean NodeGroup?")]
+    [TestCase("NodeGroups", "NodeGroup:Zone", "has no section NodeGroups. Did you mean NodeGroup?")]
     [TestCase("NodeGroup", "NodeGroups:Name", "has no section NodeGroup. Did you mean NodeGroups?")]
     [TestCase("NodeGroups", "Node_Groups:GroupDefaults:Fanout", "Did you mean Node_Groups?")]
-    [TestCase("Shop:NodeGroups", "Shop:NodeGroup:Name Shop:NodeGroup:Colour", "Did you mean Shop:NodeGroup?")]
+    [TestCase("Shop:NodeGroups", "Shop:NodeGroup:Zone Shop:NodeGroup:Colour", "Did you mean Shop:NodeGroup?")]
     [TestCase("NodeGroups", "NodeGroups:Name NodeGroup:Zone", "section NodeGroup. Did you mean NodeGroups?")]
     [TestCase("NodeGroups", "NodeGroups:Name nodegruops:Zone", "section nodegruops. Did you mean NodeGroups?")]
     [TestCase("NodeGroups", "NodeGroups:Name NodesGroup:SeedsFolder NodesGroup:Comment", "Did you mean NodeGroups?")]
-    [TestCase("bind NodeGroups", "NodesGroup:Name", "has no section NodeGroups. Did you mean NodesGroup?")]
+    [TestCase("bind NodeGroups", "NodesGroup:Zone", "has no section NodeGroups. Did you mean NodesGroup?")]
     [TestCase("bind NodeGroup", "NodeGroups:Name", "does not exist. Did you mean NodeGroups?")]
     [TestCase("bind NodeGroups", "NodeGroups:Name NodesGroups:Zone", "section NodesGroups. Did you mean NodeGroups?")]
     public async Task Misspelt_section_should_fail_the_startup(string sections, string settings, string problem)
@@ -26,6 +26,8 @@ internal sealed class MisspeltSectionTests
     }
 
     [TestCase("NodeGroups", "Logging:Level")]
+    [TestCase("NodeGroups", "NodeGroup:Name NodeGroup:InstanceType")]
+    [TestCase("NodeGroups", "NodeGroups:Name NodeGroup:Name")]
     [TestCase("NodeGroups", "NodeGroupz:Level")]
     [TestCase("Orders", "Order NodeGroup:Name")]
     [TestCase("NodeGroup", "NodeGroup:Name")]

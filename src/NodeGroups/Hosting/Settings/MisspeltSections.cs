@@ -23,7 +23,7 @@ internal sealed class MisspeltSections(IConfiguration all, IReadOnlyCollection<s
             .Where(sibling => IsTypo(sibling, wanted));
         if (!wanted.Exists())
         {
-            return similar.FirstOrDefault(static sibling => sibling.GetChildren().Any(IsOption)) is { } meant
+            return similar.FirstOrDefault(HasOption) is { } meant
                 ? $"The configuration has no section {wanted.Path}. Did you mean {PrintableText.From(meant.Path)}?"
                 : null;
         }
@@ -50,8 +50,14 @@ internal sealed class MisspeltSections(IConfiguration all, IReadOnlyCollection<s
     {
         IConfigurationSection[] settings = [.. section.GetChildren()];
         return settings.Any(static setting => s_distinctive.Contains(setting.Key, StringComparer.OrdinalIgnoreCase))
-            || (settings.Length > 0 && settings.All(IsOption));
+            || (HasOption(section) && settings.All(IsOption));
     }
+
+    /// <remarks>Any section can have a <c>Name</c>, so that counts only in the section that the manual uses.</remarks>
+    private static bool HasOption(IConfigurationSection section) =>
+        section.GetChildren().Any(setting => IsOption(setting)
+        && (OptionsReader.IsDefaultSection(section)
+            || !setting.Key.Equals("Name", StringComparison.OrdinalIgnoreCase)));
 
     private static bool IsOption(IConfigurationSection setting) => OptionsReader.IsOptionOrSection(setting.Key);
 }
