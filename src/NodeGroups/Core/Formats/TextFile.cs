@@ -11,17 +11,7 @@ internal static class TextFile
     /// <summary>Reads a whole file, without a byte order mark.</summary>
     /// <exception cref="InvalidDataException">The file is not valid UTF-8. The message names the file.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public static string Read(string path)
-    {
-        try
-        {
-            return File.ReadAllText(path, s_utf8);
-        }
-        catch (DecoderFallbackException exception)
-        {
-            throw NotUtf8(path, exception);
-        }
-    }
+    public static string Read(string path) => Decode(path, File.ReadAllBytes(path));
 
     /// <summary>Does the same as <see cref="Read"/> for a file that has already been read, such as a pipe.</summary>
     /// <exception cref="InvalidDataException">The bytes are not valid UTF-8. The message names the file.</exception>
@@ -30,7 +20,10 @@ internal static class TextFile
         try
         {
             using StreamReader reader = new(new MemoryStream(bytes), s_utf8);
-            return reader.ReadToEnd();
+            string text = reader.ReadToEnd();
+
+            // UTF-16 without a byte order mark is valid UTF-8 with many zeros.
+            return text.Contains('\0', StringComparison.Ordinal) ? throw NotUtf8(path, null) : text;
         }
         catch (DecoderFallbackException exception)
         {
@@ -38,6 +31,6 @@ internal static class TextFile
         }
     }
 
-    private static InvalidDataException NotUtf8(string path, DecoderFallbackException exception) =>
+    private static InvalidDataException NotUtf8(string path, DecoderFallbackException? exception) =>
         new($"{path} is not valid UTF-8. Save the file as UTF-8.", exception);
 }

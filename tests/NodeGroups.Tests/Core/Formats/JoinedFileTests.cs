@@ -112,12 +112,12 @@ internal sealed class JoinedFileTests
         string start) =>
         Assert.That(ReadKeys(Encoding.UTF8.GetBytes($"{s_keys[0]}\n{start}{s_keys[1]}")), Is.EqualTo(s_keys[..1]));
 
-    [TestCase("utf-8", "{0}\n", "utf-16", "{1}\r\n", "line 2: ")]
+    [TestCase("utf-8", "{0}\n", "utf-16", "{1}\r\n", "not valid UTF-8")]
     [TestCase("utf-8", "{0}\r", "utf-16", "\ufeff{1}\r\n", "not valid UTF-8")]
-    [TestCase("utf-8", "{0}\n# next", "utf-16", "{1}\r\n", "line 3: ")]
+    [TestCase("utf-8", "{0}\n# next", "utf-16", "{1}\r\n", "not valid UTF-8")]
     [TestCase("utf-16", "\ufeff{0}\r\n", "utf-8", "{1}\n", "line 2: ")]
-    [TestCase("utf-16", "{0}\r\n", "utf-16", "{1}\r\n", "line 1: ")]
-    [TestCase("utf-16BE", "# ours\r\n{0}\r\n", "utf-16BE", "{1}\r\n", "line 1: ")]
+    [TestCase("utf-16", "{0}\r\n", "utf-16", "{1}\r\n", "not valid UTF-8")]
+    [TestCase("utf-16BE", "# ours\r\n{0}\r\n", "utf-16BE", "{1}\r\n", "not valid UTF-8")]
     [TestCase("utf-8", "{0}\n", "latin1", "# Müller\n{1}\n", "not valid UTF-8")]
     [TestCase("utf-8", "\ufeff{0}\n", "latin1", "# Müller\n{1}\n", "not valid UTF-8")]
     public void Mixed_or_unmarked_encodings_should_be_refused_with_the_file(
