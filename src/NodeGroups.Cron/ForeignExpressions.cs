@@ -25,7 +25,8 @@ internal static class ForeignExpressions
     private static bool HasNumber(string weekdays) =>
         weekdays.Split(',', '-').Any(static day => day is [>= '0' and <= '9', ..]);
 
-    /// <summary>Returns whether a field has seven days in a row, as in '1-7', which selects each weekday once.</summary>
+    /// <summary>Returns whether a field has seven days in a row, as in '1-7', which selects each weekday
+    /// once.</summary>
     private static bool IsOneWeek(string days) => days.Split('-') is [string first, string last]
         && int.TryParse(first, CultureInfo.InvariantCulture, out int from)
         && int.TryParse(last, CultureInfo.InvariantCulture, out int to)

@@ -74,7 +74,8 @@ internal sealed class SlowInstanceTests
         }
 
         await Task.WhenAll((IEnumerable<Task>)rivals).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Assert.That(rivals.Where(static rival => rival is { IsCompletedSuccessfully: true, Result: not null }), Is.Empty);
+        Assert.That(
+            rivals.Where(static rival => rival is { IsCompletedSuccessfully: true, Result: not null }), Is.Empty);
 
         async Task ExpectAsync(TestHost entry)
         {

@@ -37,7 +37,8 @@ internal sealed class CronZoneTests
         }
     }
 
-    /// <remarks>The release used the zones of Cronos, which are right wherever daylight saving time is positive.</remarks>
+    /// <remarks>The release used the zones of Cronos, which are right wherever daylight saving time is
+    /// positive.</remarks>
     [Test]
     [Platform(Exclude = "Win")]
     public void Repeated_hour_should_have_the_runs_of_the_release(

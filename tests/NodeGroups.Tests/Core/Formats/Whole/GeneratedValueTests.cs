@@ -38,7 +38,8 @@ internal sealed class GeneratedValueTests
                 return string.Create(CultureInfo.InvariantCulture, $"'{value}'");
             case IEnumerable items:
                 object? total = value.GetType().GetProperty(nameof(Page<>.Total))?.GetValue(value);
-                return $"{total}{(value as IDictionary)?.Contains("A")}[{string.Join(", ", items.Cast<object>().Select(Print))}]";
+                bool? ignoresCase = (value as IDictionary)?.Contains("A");
+                return $"{total}{ignoresCase}[{string.Join(", ", items.Cast<object>().Select(Print))}]";
             default:
                 List<string> fields = [];
                 for (Type? level = value.GetType(); level is not null; level = level.BaseType)
