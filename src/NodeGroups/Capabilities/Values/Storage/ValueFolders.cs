@@ -33,6 +33,8 @@ internal sealed class ValueFolders(ISharedDisk disk, string parent, string clust
     /// <exception cref="IOException">The file system ignores locks.</exception>
     public IDisposable Lock(NodeId id)
     {
+        // This creates the file and the cluster's folder with the usual permissions, for the instances of other users.
+        disk.Touch(LockOf(id), "\n"u8.ToArray());
         IDisposable? first = disk.TryLock(LockOf(id));
         using IDisposable? second = disk.TryLock(LockOf(id));
         if (first is null || second is not null)
@@ -46,7 +48,21 @@ internal sealed class ValueFolders(ISharedDisk disk, string parent, string clust
     }
 
     /// <summary>Returns the lock for replacing free folders; null if another node has it.</summary>
-    public IDisposable? TryLockAll() => disk.TryLock(Path.Combine(parent, "values.lock"));
+    public IDisposable? TryLockAll()
+    {
+        string path = Path.Combine(parent, "values.lock");
+        try
+        {
+            disk.Touch(path, "\n"u8.ToArray());
+        }
+        catch (Exception exception) when (SeedFolder.IsProblem(exception))
+        {
+            // The file cannot be opened while it is locked.
+            return null;
+        }
+
+        return disk.TryLock(path);
+    }
 
     /// <summary>Reads each folder that has changed since the last call, and merges its groups into a result.</summary>
     /// <param name="groups">The result.</param>

@@ -39,6 +39,20 @@ internal sealed class DefaultFolderTests
     }
 
     [Test]
+    [Platform(Exclude = "Win")]
+    public async Task Cluster_folder_and_locks_should_have_the_usual_permissions()
+    {
+        await CountRunAsync();
+        FileInfo usual = new(Path.Combine(_seeds.CreateSubdirectory("usual").FullName, "file"));
+        await usual.Create().DisposeAsync();
+
+        Assert.That(Cluster.UnixFileMode, Is.EqualTo(usual.Directory!.UnixFileMode));
+        Assert.That(
+            Cluster.GetFiles("values*.lock").Select(static file => file.UnixFileMode),
+            Has.Exactly(2).Items.And.All.EqualTo(usual.UnixFileMode));
+    }
+
+    [Test]
     public async Task Data_folder_should_move_into_the_seeds_folder()
     {
         await CountRunAsync(options => options.DataFolder = OtherFolder);
