@@ -71,6 +71,42 @@ internal sealed class RestartTests
         Assert.That((await next.Node.All.GetValuesAsync(Map)).Entries.Keys, Is.EqualTo(["kept"]));
     });
 
+    [Test]
+    public Task Folder_should_keep_the_latest_100_former_groups_and_all_that_a_shutdown_leaves() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost first = await StartAsync(cluster);
+        IGroup[] groups = await Task.WhenAll(Enumerable.Range(0, 250).Select(async room =>
+        {
+            IGroup group = await first.Node.JoinAsync($"room-{room}");
+            await (await group.GetValuesAsync(Map)).SetAsync("room", room);
+            return group;
+        }));
+        await LeaveAsync(groups[..130]);
+        first.Get<IHostApplicationLifetime>().ApplicationStopping.Register(() => _ = LeaveLaterAsync());
+        await cluster.StopAsync(first);
+
+        INode next = (await StartAsync(cluster)).Node;
+
+        int[] rooms = await Task.WhenAll(groups.Select(async group =>
+            (await (await next.JoinAsync(group.Name)).GetValuesAsync(Map)).GetValueOrDefault("room", -1)));
+        Assert.That(rooms.Where(static room => room >= 0), Is.EqualTo(Enumerable.Range(30, 220)));
+
+        async Task LeaveLaterAsync()
+        {
+            await Task.Yield();
+            await LeaveAsync(groups[130..]);
+        }
+
+        static async Task LeaveAsync(IGroup[] left)
+        {
+            foreach (IGroup group in left)
+            {
+                await group.DisposeAsync();
+            }
+        }
+    });
+
     [TestCase("Production", null, true)]
     [TestCase("Production", "", false)]
     [TestCase("Development", null, false)]

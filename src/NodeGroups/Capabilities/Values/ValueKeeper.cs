@@ -136,6 +136,10 @@ internal sealed class ValueKeeper
             if (_groups.Remove(group.Value, out GroupValues? values))
             {
                 values.Dispose();
+                if (!_context.IsStopping && _context.Node.Local.View.Members is [{ IsStopping: false }])
+                {
+                    Store?.OnLeft(group);
+                }
             }
         }
     }

@@ -98,6 +98,8 @@ internal sealed class FolderState(StoreLimits limits)
         return needsCopy;
     }
 
+    public bool Forget(GroupName name) => _groups.Remove(name);
+
     /// <summary>Records that the files will be backed up before they change, so that one backup serves several outdated
     /// groups.</summary>
     public void OnBackingUp()

@@ -32,6 +32,7 @@ internal sealed class FolderStore : IValueStore
     private long _switchedLength;
     private bool _needsBackup;
     private bool _needsSwitch;
+    private bool _hasForgotten;
 
     /// <summary>Whether another program changed the files, and they have not been rewritten since.</summary>
     private bool _isAllUnwritten;
@@ -58,7 +59,7 @@ internal sealed class FolderStore : IValueStore
         }
     }
 
-    private bool IsSwitchDue => _needsSwitch || _state.HasOutdatedLines
+    private bool IsSwitchDue => _needsSwitch || (_hasForgotten && _closing is not null) || _state.HasOutdatedLines
         || _folder.Files.Length > Math.Max(_switchedLength, Math.Max(_limits.SwitchBytes, 2 * _state.Bytes));
 
     /// <summary>Opens a folder, and repairs damage and interrupted writes. A full disk sets <see cref="Problem"/>, but
@@ -109,6 +110,15 @@ internal sealed class FolderStore : IValueStore
             {
                 _ = RequestBatch();
             }
+        }
+    }
+
+    /// <summary>Drops a whole group without a backup. Its lines leave the files with the next switch.</summary>
+    public void Forget(GroupName group)
+    {
+        lock (_lock)
+        {
+            _hasForgotten |= _state.Forget(group);
         }
     }
 

@@ -57,4 +57,9 @@ internal static partial class StorageLog
         "Could not merge all shared values in {Folder}, so this node may lack some. That folder stays until you delete "
         + "it. Check the values. Reason: {Reason}")]
     public static partial void NotMerged(ILogger logger, string folder, string reason);
+
+    [LoggerMessage(1731, LogLevel.Information,
+        "This node has left more than {Limit} groups with shared values. It will delete the values of the earliest "
+        + "ones from the seeds folder, starting with {Group}. To keep all of them, set DataFolder.")]
+    public static partial void ForgetsGroups(ILogger logger, int limit, GroupName group);
 }

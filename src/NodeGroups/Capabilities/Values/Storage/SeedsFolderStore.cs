@@ -11,6 +11,10 @@ namespace NodeGroups.Storage;
 /// itself, an instance that starts later would miss the groups that this node has not joined.</remarks>
 internal sealed class SeedsFolderStore : IValueStore
 {
+    /// <summary>An application can create a group for each room or job, whose values would otherwise stay for
+    /// ever.</summary>
+    private const int FormerGroupLimit = 100;
+
     private readonly Lock _lock = new();
     private readonly NodeOptions _options;
     private readonly ISharedDisk _disk;
@@ -22,8 +26,12 @@ internal sealed class SeedsFolderStore : IValueStore
     /// append, which shows that the group has admitted it.</summary>
     private readonly Dictionary<GroupName, StoredValues> _unstored = [];
 
+    /// <summary>The groups with values that this node has left, the latest last.</summary>
+    private readonly List<GroupName> _formerGroups = [];
+
     /// <summary>The values of the other folders. Each change replaces the dictionary.</summary>
     private volatile Dictionary<GroupName, StoredValues> _left = [];
+    private bool _hasForgotten;
     private IDisposable? _folderLock;
     private FolderStore _own = null!;
 
@@ -115,6 +123,7 @@ internal sealed class SeedsFolderStore : IValueStore
     {
         lock (_lock)
         {
+            _formerGroups.Remove(group);
             return _left.TryGetValue(group, out StoredValues? left)
                 ? _unstored[group] = _own.Read(group).Merge(left)
                 : _own.Read(group);
@@ -145,11 +154,39 @@ internal sealed class SeedsFolderStore : IValueStore
         }
     }
 
+    /// <remarks>If another folder has the group, the removals in this one must stay.</remarks>
+    public void OnLeft(GroupName group)
+    {
+        lock (_lock)
+        {
+            if (!_left.ContainsKey(group) && _own.Read(group).Entries.Count > 0)
+            {
+                _formerGroups.Add(group);
+            }
+
+            if (_formerGroups is [GroupName oldest, ..] and { Count: > FormerGroupLimit })
+            {
+                _formerGroups.RemoveAt(0);
+                Forget(oldest);
+            }
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _own.DisposeAsync().ConfigureAwait(false);
         await Volatile.Read(ref _steps).ConfigureAwait(false);
         _folderLock?.Dispose();
+    }
+
+    private void Forget(GroupName group)
+    {
+        _own.Forget(group);
+        if (!_hasForgotten)
+        {
+            _hasForgotten = true;
+            StorageLog.ForgetsGroups(_logger, FormerGroupLimit, group);
+        }
     }
 
     private Task<FolderStore> OpenAsync(NodeId id, ILogger logger) =>
