@@ -31,7 +31,7 @@ internal static class CronCommands
         finally
         {
             // A request that stayed could start a run long after this command has failed.
-            await WriteRequestAsync(session, job, value: null, CancellationToken.None)
+            await ((Task)WriteRequestAsync(session, job, value: null, CancellationToken.None))
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -102,7 +102,7 @@ internal static class CronCommands
                 : null;
     }
 
-    private static Task WriteRequestAsync(
+    private static Task<JsonElement> WriteRequestAsync(
         Session session, string job, byte[]? value, CancellationToken cancellationToken) =>
         ValueCommands.EditAsync(session, "cron-requests", job, value, cancellationToken);
 
