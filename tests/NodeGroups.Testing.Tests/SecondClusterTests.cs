@@ -28,13 +28,17 @@ internal sealed class SecondClusterTests
         });
 
     [Test]
-    public Task Nodes_that_are_kept_out_should_not_form_a_cluster_with_each_other() =>
-        TestCluster.RunManyAsync([1, 2, 3], static async cluster =>
+    public Task Nodes_that_are_kept_out_should_not_form_a_cluster_with_each_other(
+        [Values(0, 0.3, 7)] double secondsApart, [Values(1, 2, 3)] int seed) =>
+        TestCluster.RunAsync(seed, secondsApart, static async (cluster, secondsApart) =>
         {
             await UnreachableNode.StartAsync(cluster, s_other, showsLock: true);
 
-            Exception?[] failures = await Task.WhenAll(
-                Enumerable.Range(0, 3).Select(i => FindFailureAsync(StartAsync(cluster, $"web{i}"))));
+            Exception?[] failures = await Task.WhenAll(Enumerable.Range(0, 3).Select(async i =>
+            {
+                await cluster.DelayAsync(Seconds(i * secondsApart));
+                return await FindFailureAsync(StartAsync(cluster, $"web{i}"));
+            }));
 
             Assert.That(failures, Is.All.TypeOf<JoinFailedException>());
         });
