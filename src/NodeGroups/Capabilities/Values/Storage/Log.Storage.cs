@@ -47,7 +47,7 @@ internal static partial class StorageLog
     [LoggerMessage(1728, LogLevel.Information, "Copied the files of the data folder to {Files}.")]
     public static partial void CopiedAside(ILogger logger, string files);
 
-    [LoggerMessage(1729, LogLevel.Warning,
+    [LoggerMessage(1729, LogLevel.Information,
         "This node cannot store shared values in the seeds folder, so a restart of all nodes will lose them. Set "
         + "DataFolder to a local folder, or to an empty string to store nothing. Reason: {Reason}")]
     public static partial void NoDefaultFolder(ILogger logger, string reason);
