@@ -7,7 +7,8 @@ namespace NodeGroups.Runtime;
 
 /// <summary>Builds the <see cref="ClusterStatus"/> report from this node's view and the members' statuses.
 /// Thread-safe.</summary>
-internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> readTotals, Func<ValueCopy> findValues)
+internal sealed class ClusterReporter(
+    NodeContext context, Func<NodeTotals> readTotals, Func<string, IEnumerable<(string Key, byte[] Value)>> readMap)
     : IDisposable
 {
     private readonly MemberHistory _history = context.History;
@@ -46,7 +47,7 @@ internal sealed class ClusterReporter(NodeContext context, Func<NodeTotals> read
             Groups = [.. DescribeGroups(present, losses, samples.Values, ValueAgreement.Describe(present, answers))],
             Traffic = traffic,
             Versions = VersionSummary.Describe(answers),
-            FailedCronJobs = CronFailures.Describe(findValues(), present),
+            FailedCronJobs = CronFailures.Describe(readMap(CronFailures.Map), present),
             Keys = KeySummary.Describe([.. answers.Select(static answer => answer?.AcceptedKeys)]),
         };
         return TruncateTo(context.Runtime.PayloadLimit, status);

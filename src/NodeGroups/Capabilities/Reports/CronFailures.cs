@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using NodeGroups.Values;
 
 namespace NodeGroups.Runtime;
 
@@ -9,34 +8,37 @@ namespace NodeGroups.Runtime;
 /// a node without that package reports them, too.</summary>
 internal static partial class CronFailures
 {
+    /// <summary>The map of the group of all nodes that has each job's progress.</summary>
+    public const string Map = "cron-jobs";
+
     private const int Limit = 50;
 
     /// <remarks>The progress of a job that a deployment has removed stays, but its group has no members.</remarks>
-    public static string[] Describe(ValueCopy all, IReadOnlyList<Member> members)
+    public static string[] Describe(IEnumerable<(string Name, byte[] Progress)> jobs, IReadOnlyList<Member> members)
     {
         HashSet<string> groups = [.. members.SelectMany(static one => one.Groups).Select(static group => group.Value)];
-        IEnumerable<ValueEntry> jobs = all.ReadMap("cron-jobs").Where(job => groups.Contains($"cron.{job.Key.Key}"));
+        jobs = jobs.Where(job => groups.Contains($"cron.{job.Name}"));
         return [.. jobs.Select(Describe).OfType<string>().Take(Limit)];
     }
 
-    private static string? Describe(ValueEntry job)
+    private static string? Describe((string Name, byte[] Progress) job)
     {
-        if (Read(job) is not { Last: { Error: { } error } last } progress)
+        if (Read(job.Progress) is not { Last: { Error: { } error } last } progress)
         {
             return null;
         }
 
         string cause = error == "crash" ? "because its instances kept crashing" : $"with {error}";
         string next = progress.Next is { } time ? $"Its next run is at {Format(time)}." : "It has no next run.";
-        return $"The cron job {job.Key.Key} failed on {last.Instance} at {Format(last.Ended)} {cause}. "
+        return $"The cron job {job.Name} failed on {last.Instance} at {Format(last.Ended)} {cause}. "
             + (progress.Running is null ? next : "It is running again.");
     }
 
-    private static Progress? Read(ValueEntry job)
+    private static Progress? Read(byte[] progress)
     {
         try
         {
-            return JsonSerializer.Deserialize(job.Value, ProgressJson.Default.Progress);
+            return JsonSerializer.Deserialize(progress, ProgressJson.Default.Progress);
         }
         catch (JsonException)
         {
