@@ -242,15 +242,16 @@ internal sealed class DefaultSavingTests
         });
 
     [Test]
-    public Task Fifty_instances_should_start_together_without_a_queue_or_a_search() =>
-        TestCluster.RunAsync(1, static async cluster =>
+    public Task Fifty_instances_should_start_together_without_a_queue_or_a_search([Values] bool storesValues) =>
+        TestCluster.RunAsync(1, storesValues, static async (cluster, storesValues) =>
         {
-            RestartFarm farm = new(cluster) { KeepOnDiskFor = null };
+            RestartFarm farm = new(cluster) { KeepOnDiskFor = null, StoresValues = storesValues };
             farm.Faults = share => share.Delay = () => cluster.DelayAsync(Seconds(0.005));
 
             await StartTogetherAsync(farm, 50);
 
-            Assert.That(cluster.Elapsed, Is.LessThan(Seconds(0.7)));
+            // Opening the stores staggers the nodes, and the cache waits one more tick for nodes that start later.
+            Assert.That(cluster.Elapsed, Is.LessThan(Seconds(storesValues ? 0.95 : 0.7)));
             Assert.That((await farm.TakeLogAsync()).FindWarningsAndErrors(), Is.Empty);
         });
 

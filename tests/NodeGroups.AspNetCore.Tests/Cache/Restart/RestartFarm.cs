@@ -47,6 +47,9 @@ internal sealed class RestartFarm(TestCluster cluster)
 
     public Action<IServiceCollection>? Configure { get; set; }
 
+    /// <summary>Gets or sets whether shared values use the disk too, in which case its first steps are theirs.</summary>
+    public bool StoresValues { get; set; } = true;
+
     public static FaultyShare ShareOf(TestHost host) => (FaultyShare)host.Get<StartPlan>().Platform.SharedDisk;
 
     public Task<TestHost> StartAsync() => cluster.StartAsync($"web{cluster.Hosts.Count}", Create, Build, s_setup);
@@ -89,7 +92,9 @@ internal sealed class RestartFarm(TestCluster cluster)
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.SetMinimumLevel(LogLevel.Information);
         (TimeSpan? keepFor, long limit) = (KeepOnDiskFor, BytesLimit);
-        builder.Services.AddNodeGroups(static node => node.SeedsFolder = "/seeds").AddSingleton(Keys)
+        string? dataFolder = StoresValues ? null : "";
+        builder.Services.AddNodeGroups(node => (node.SeedsFolder, node.DataFolder) = ("/seeds", dataFolder))
+            .AddSingleton(Keys)
             .AddNodeGroupsDistributedCache(cache => (cache.KeepOnDiskFor, cache.BytesLimit) = (keepFor, limit));
         Configure?.Invoke(builder.Services);
         return builder;

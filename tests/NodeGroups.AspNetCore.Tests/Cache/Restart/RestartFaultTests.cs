@@ -57,7 +57,7 @@ internal sealed class RestartFaultTests
     [Test]
     public Task Fault_at_any_step_of_a_load_should_bring_nothing_back([Values] Fault fault) => TestCluster.RunAsync(1, fault, static async (cluster, fault) =>
     {
-        RestartFarm farm = new(cluster);
+        RestartFarm farm = new(cluster) { StoresValues = false };
         for (int step = 0; ; step++)
         {
             await cluster.StopAsync(await farm.StartWithEntriesAsync());
@@ -184,7 +184,7 @@ internal sealed class RestartFaultTests
     [Test]
     public Task Unreachable_folder_should_fail_no_start_and_be_searched_when_it_returns() => TestCluster.RunAsync(1, static async cluster =>
     {
-        RestartFarm farm = new(cluster);
+        RestartFarm farm = new(cluster) { StoresValues = false };
         await cluster.StopAsync(await farm.StartWithEntriesAsync());
 
         // The folder fails at the cache's first step, when the node has started.
