@@ -1,8 +1,5 @@
-using System.Text.Json;
 using System.Threading.Channels;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using NodeGroups.Values;
 
 namespace NodeGroups.Tool.Tests;
 
@@ -14,8 +11,7 @@ internal sealed class CronTests
     {
         await using ToolCluster cluster = await ToolCluster.StartAsync(1);
         Invoices invoices = new();
-        using IHost shop = await StartShopAsync(cluster[0], invoices);
-        await UntilProgressAsync(cluster[0], "schedule");
+        using IHost shop = await CronShop.StartAsync(cluster[0], invoices.RunAsync);
 
         Assert.That(
             (await ToolRun.OfAsync(cluster[0], "cron", "run", "invoices")).Lines, Is.EqualTo(["Started on shop."]));
@@ -24,7 +20,7 @@ internal sealed class CronTests
         Assert.That((second.ExitCode, second.Error.Contains("already running", StringComparison.Ordinal)),
             Is.EqualTo((1, true)));
         end.SetException(new IOException());
-        await UntilProgressAsync(cluster[0], "IOException");
+        await CronShop.UntilProgressAsync(cluster[0], "IOException");
         Assert.That(
             (await ToolRun.OfAsync(cluster[0], "status")).Lines,
             Has.One.Match(
@@ -33,7 +29,7 @@ internal sealed class CronTests
         await ToolRun.OfAsync(cluster[0], "cron", "run", "invoices");
         (DateTimeOffset repeated, end) = await invoices.Runs.Reader.ReadAsync();
         end.SetResult();
-        await UntilProgressAsync(cluster[0], "\"instance\":\"shop\"}");
+        await CronShop.UntilProgressAsync(cluster[0], "\"instance\":\"shop\"}");
 
         Assert.That(repeated, Is.EqualTo(due));
         Assert.That((await ToolRun.OfAsync(cluster[0], "status")).Lines, Has.None.Contains("cron job"));
@@ -53,31 +49,6 @@ internal sealed class CronTests
 
         Assert.That((moving.ExitCode, unknown.ExitCode), Is.EqualTo((1, 2)));
         Assert.That(moving.Error, Does.Contain("moving"));
-    }
-
-    private static async Task<IHost> StartShopAsync(INode seed, Invoices invoices)
-    {
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSingleton(invoices).AddNodeGroups(options =>
-        {
-            options.Name = "shop";
-            options.Membership = TolerantOptions.Local().Membership;
-            options.Seeds.Add(seed.Address);
-        });
-        builder.Services.AddNodeGroupsCronJob(
-            "invoices", "0 2 29 2 *", TimeZoneInfo.Utc,
-                static (Invoices one, DateTimeOffset due, CancellationToken _) => one.RunAsync(due));
-        IHost host = builder.Build();
-        await host.StartAsync();
-        return host;
-    }
-
-    private static async Task UntilProgressAsync(INode node, string text)
-    {
-        ISharedValues<JsonElement> progress =
-            await node.All.GetValuesAsync(ValueMap.Create<JsonElement>("cron-jobs"));
-        await progress.WatchAsync()
-            .FirstAsync(change => change.Value.GetRawText().Contains(text, StringComparison.Ordinal));
     }
 
     private sealed class Invoices

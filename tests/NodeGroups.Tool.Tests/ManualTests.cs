@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Microsoft.Extensions.Hosting;
 using NodeGroups.Conventions.Tests;
 using NodeGroups.Values;
 
@@ -28,14 +29,18 @@ public sealed partial class ManualTests
         await using CachingShop? shop = arguments.StartsWith("cache", StringComparison.Ordinal)
             ? await CachingShop.StartAsync(cluster[0])
             : null;
+        using IHost? cronShop = arguments.Contains("cron", StringComparison.Ordinal)
+            ? await CronShop.StartAsync(cluster[0], static _ => Task.CompletedTask)
+            : null;
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, ClusterSecurity.CreateKey());
 
         using CancellationTokenSource interrupt = new();
         using LineWriter output = new();
         using StringWriter error = new();
-        string[] typed = [.. Argument().Matches(arguments.Replace("FILE", file, StringComparison.Ordinal))
-            .Select(argument => argument.Value.Trim('\''))];
+        string line = arguments.Replace("NAME", "invoices", StringComparison.Ordinal)
+            .Replace("FILE", file, StringComparison.Ordinal);
+        string[] typed = [.. Argument().Matches(line).Select(argument => argument.Value.Trim('\''))];
         Task<int> running = ToolProgram.RunAsync(
             typed,
             output,
@@ -50,6 +55,7 @@ public sealed partial class ManualTests
 
         int exitCode = await running;
         File.Delete(file);
+        await (cronShop?.StopAsync() ?? Task.CompletedTask);
         using (Assert.EnterMultipleScope())
         {
             Assert.That(exitCode, Is.Zero);
