@@ -25,8 +25,8 @@ internal static class CommandSyntax
 
         Exit code 1 means that 'status' found a failed node, a call failed, a value is
         missing or was rejected, a write was not acknowledged, a cron job did not
-        start, or an instance of the cache did not respond. 'members' exits with 0 even
-        if some members have failed.
+        start, or an instance of the cache did not respond.
+        'members' exits with 0 even if some members have failed.
 
         """;
 
