@@ -74,25 +74,25 @@ internal sealed class HostConfigFileTests
     public void Configuration_with_a_mark_should_be_read_as_an_argument() =>
         Assert.That(Tell($"\ufeff{Plain}"), Is.EqualTo(Tell(Plain)));
 
-    [Test]
-    public void File_in_an_old_code_page_should_be_refused_with_its_name()
+    [TestCase("iso-8859-1")]
+    [TestCase("utf-16")]
+    public void File_in_another_encoding_without_a_mark_should_be_refused_with_its_name(string encoding)
     {
         using TemporaryFolder folder = new();
         string file = folder.Path("node.json");
-        File.WriteAllBytes(file, Encoding.Latin1.GetBytes("{\n  \"startArgument\": \"Größe\" }"));
+        File.WriteAllBytes(file, Encoding.GetEncoding(encoding).GetBytes("{\n  \"startArgument\": \"Größe\" }"));
         Assert.That(() => Tell(file), Throws.TypeOf<HostStartException>().With.Message.EqualTo(
             $"The file passed to --config cannot be read: {file} is not valid UTF-8. Save the file as UTF-8."));
     }
 
-    [TestCase("utf-16", "{}", " is not valid JSON: line 1, column 2, at '\ufffd}\ufffd'.")]
-    [TestCase("utf-8", "{bad", " is not valid JSON: line 1, column 2, at 'bad'.")]
-    [TestCase("utf-8", "{\"port\": \"x\"}", ", line 1, column 10: 'port' must be")]
-    [TestCase("utf-8", "{\"\\ud800\": 1}", " contains a string with an unpaired surrogate character.")]
-    public void Problem_in_a_file_should_name_the_file(string encoding, string text, string problem)
+    [TestCase("{bad", " is not valid JSON: line 1, column 2, at 'bad'.")]
+    [TestCase("{\"port\": \"x\"}", ", line 1, column 10: 'port' must be")]
+    [TestCase("{\"\\ud800\": 1}", " contains a string with an unpaired surrogate character.")]
+    public void Problem_in_a_file_should_name_the_file(string text, string problem)
     {
         using TemporaryFolder folder = new();
         string file = folder.Path("node.json");
-        File.WriteAllBytes(file, Encoding.GetEncoding(encoding).GetBytes(text));
+        File.WriteAllText(file, text);
         Assert.That(
             () => Tell(file), Throws.TypeOf<HostStartException>().With.Message.StartsWith($"--config {file}{problem}"));
     }
