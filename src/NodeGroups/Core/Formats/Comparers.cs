@@ -18,8 +18,8 @@ internal static class Comparers
 
     /// <summary>Returns whether a member that receivers set is a dictionary or a set.</summary>
     public static bool ApplyTo(JsonPropertyInfo property) =>
-        property is { Set: not null, CustomConverter: null, IsExtensionData: false,
-            AssociatedParameter: null or { IsMemberInitializer: true } }
+        property is { Set: not null, CustomConverter: null, IsExtensionData: false }
+        && property.AssociatedParameter is null or { IsMemberInitializer: true }
         && property.Options.TryGetTypeInfo(property.PropertyType, out JsonTypeInfo? json)
         && (json.Kind == JsonTypeInfoKind.Dictionary || json.Type.Name.EndsWith("Set`1", StringComparison.Ordinal));
 
