@@ -105,6 +105,40 @@ internal sealed class SlowInstanceTests
     });
 
     [Test]
+    public Task New_owner_should_grant_its_keys_while_only_the_others_have_the_report_of_a_member() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartFarmAsync(4);
+        (TestHost slow, TestHost owner, TestHost entry, TestHost leaving) = (hosts[0], hosts[1], hosts[2], hosts[3]);
+        HolderView after = new([.. owner.Node.All.View.Members.Where(member => member.Id != leaving.Node.Id)]);
+        string[] moved = [.. leaving.FindOwnedKeys().Where(key => after.FindOwner(KeyHash.Of(key)) == owner.Node.Id)];
+        await slow.HoldAsync(moved[0]);
+        cluster.CutOneWay(slow, owner);
+        cluster.CutOneWay(slow, leaving);
+
+        _ = cluster.StopAsync(leaving);
+        await cluster.UntilAsync(() => !entry.Node.All.View.Contains(leaving.Node.Id), Seconds(30));
+
+        Assert.That(await cluster.MeasureAsync(() => entry.HoldAsync(moved[1])), Is.LessThan(Seconds(1.2)));
+        Assert.That(await entry.TryHoldAsync(moved[0]), Is.Null);
+    });
+
+    [Test]
+    public Task New_instance_should_grant_its_keys_while_only_the_others_have_the_report_of_a_member() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] old = await cluster.StartFarmAsync(3);
+        HolderView before = new(old[1].Node.All.View.Members);
+        Task<TestHost> starting = cluster.StartWebAsync();
+        await cluster.UntilAsync(() => cluster.Hosts.Count > old.Length, Seconds(1));
+        cluster.CutOneWay(old[2], cluster.Hosts[^1]);
+        TestHost added = await starting;
+        string key = added.FindOwnedKeys().First(key => before.FindOwner(KeyHash.Of(key)) != old[2].Node.Id);
+
+        Assert.That(await cluster.MeasureAsync(() => old[1].HoldAsync(key)), Is.LessThan(Seconds(1.2)));
+    });
+
+    [Test]
     public Task Member_that_closes_its_channel_slowly_should_not_delay_the_keys_of_a_new_instance() =>
         TestCluster.RunAsync(1, static async cluster =>
     {

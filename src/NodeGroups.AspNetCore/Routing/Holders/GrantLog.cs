@@ -61,7 +61,7 @@ internal sealed class GrantLog(ulong? agreedView)
     /// <param name="listed">Its keys in the directory.</param>
     public ProxyReport CreateReport(NodeId subject, IEnumerable<KeyHash> listed) => new(
         subject,
-        agreedView!.Value,
+        agreedView ?? 0,
         [.. _views],
         [.. _keys.Where(key => key.Holder == subject).Select(static key => key.Prefix)
             .Union(listed.Select(static key => key.Prefix))],

@@ -11,6 +11,10 @@ internal sealed class GrantLogs(NodeId self)
 
     public IEnumerable<GrantLog> SinceAgreements => _logs.Where(static log => log.AgreedView is not null);
 
+    /// <summary>Gets the logs for proxy reports. That of a new instance matches no agreement, and only causes
+    /// answers.</summary>
+    public IEnumerable<GrantLog> ToReport => SinceAgreements.Any() ? SinceAgreements : _logs;
+
     /// <param name="view">The view of the new epoch.</param>
     /// <param name="hasStalled">Whether other instances may have continued without this one.</param>
     public void StartEpoch(HolderView view, bool hasStalled)

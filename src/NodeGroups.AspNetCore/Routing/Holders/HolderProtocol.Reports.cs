@@ -6,14 +6,14 @@ internal sealed partial class HolderProtocol
     /// <summary>A page of this many keys fits into one batch of the channel.</summary>
     private const int KeysPerPage = 2048;
 
-    private readonly ProxySender _proxies = new(self, send);
-
     /// <summary>The epoch of each member for which this instance has reported during its own current epoch.</summary>
     private readonly Dictionary<NodeId, long> _reportedEpochs = [];
 
     /// <summary>Returns whether the view has all instances that were there first; null once this instance is
     /// established.</summary>
     private Func<HolderView, bool>? _isViewComplete;
+
+    private ProxySender Proxies => field ??= new ProxySender(self, _directory, _reportedEpochs, send);
 
     private void StartEpoch(HolderView view, bool trustsPast)
     {
@@ -115,6 +115,19 @@ internal sealed partial class HolderProtocol
         }
 
         CheckAgreement();
+    }
+
+    private void OnProxyReport(Member sender, ProxyReport report, bool isCurrent)
+    {
+        _directory.Logs.Add(report, isCurrent ? sender.Id : NodeId.None);
+        if (isCurrent)
+        {
+            Proxies.Answer(sender, report.Subject);
+        }
+        else
+        {
+            Proxies.Send(isLast: false);
+        }
     }
 
     private void CheckAgreement()

@@ -77,7 +77,7 @@ internal sealed partial class HolderProtocol(
         {
             if (Enter())
             {
-                _proxies.Send(_directory, _reportedEpochs, isLast: true);
+                Proxies.Send(isLast: true);
             }
 
             (_view, _isClosed) = (null, true);
@@ -129,7 +129,7 @@ internal sealed partial class HolderProtocol(
             {
                 RequestReports(isRepeated: true);
                 CheckAgreement();
-                _proxies.Send(_directory, _reportedEpochs, isLast: false);
+                Proxies.Send(isLast: false);
             }
         }
     }
@@ -370,9 +370,7 @@ internal sealed partial class HolderProtocol(
                 OnReport(sender, message);
                 break;
             case HolderMessageKind.ProxyReport:
-                bool isCurrent = isSameView && message.Number == _directory.Epoch;
-                _directory.Logs.Add(message.Proxy!, isCurrent ? sender.Id : NodeId.None);
-                _proxies.Send(_directory, _reportedEpochs, isLast: false);
+                OnProxyReport(sender, message.Proxy!, isCurrent: isSameView && message.Number == _directory.Epoch);
                 break;
             case HolderMessageKind.Lose when isSameView && _held.Remove(message.Key, out HeldKey? lost):
                 lost.OnLost();

@@ -3,7 +3,8 @@ namespace NodeGroups.Routing;
 /// <summary>What an instance knows about the keys of a member that has not reported. The proxy reports of all other
 /// members stand in for that member's own report.</summary>
 /// <param name="Subject">The member that has not reported.</param>
-/// <param name="AgreedView">The hash of the view of the agreement at which this knowledge starts.</param>
+/// <param name="AgreedView">The hash of the view of the agreement at which this knowledge starts; 0 for
+/// none.</param>
 /// <param name="Views">The hash and the members of that view, and of each later one.</param>
 /// <param name="Keys">The <see cref="KeyHash.Prefix"/> of each key that the subject may hold.</param>
 /// <param name="Departed">The instances that have added their knowledge at their shutdown.</param>

@@ -1,9 +1,12 @@
 namespace NodeGroups.Routing;
 
-/// <summary>Sends <see cref="ProxyReport"/>s while exactly one member has not reported. Not thread-safe.</summary>
+/// <summary>Sends <see cref="ProxyReport"/>s, each once for each epoch of its receiver. Not thread-safe.</summary>
 /// <param name="self">This node.</param>
+/// <param name="directory">This instance's directory.</param>
+/// <param name="epochs">The epoch of each member to which this instance has reported.</param>
 /// <param name="send">Queues a message for another instance, without calling back.</param>
-internal sealed class ProxySender(NodeId self, Action<Member, HolderMessage> send)
+internal sealed class ProxySender(
+    NodeId self, KeyDirectory directory, Dictionary<NodeId, long> epochs, Action<Member, HolderMessage> send)
 {
     private const int LastSubjectsLimit = 4;
 
@@ -11,11 +14,9 @@ internal sealed class ProxySender(NodeId self, Action<Member, HolderMessage> sen
     private long _ownEpoch;
     private NodeId _lastLate;
 
-    /// <summary>Sends each report once for each epoch of its receiver.</summary>
-    /// <param name="directory">This instance's directory.</param>
-    /// <param name="epochs">The epoch of each member that has reported.</param>
+    /// <summary>Reports to all instances while exactly one member has not reported.</summary>
     /// <param name="isLast">Whether this instance grants no further key.</param>
-    public void Send(KeyDirectory directory, Dictionary<NodeId, long> epochs, bool isLast)
+    public void Send(bool isLast)
     {
         if (isLast || _ownEpoch != directory.Epoch)
         {
@@ -31,16 +32,30 @@ internal sealed class ProxySender(NodeId self, Action<Member, HolderMessage> sen
             isLast ? member == _lastLate || !directory.HasReported(member) : member == late);
         foreach (NodeId subject in subjects.Take(LastSubjectsLimit))
         {
-            foreach (GrantLog log in directory.Logs.SinceAgreements)
-            {
-                Send(subject, log);
-            }
+            Send(subject, directory.View.Members, directory.Logs.ToReport, isLast);
         }
+    }
 
-        void Send(NodeId subject, GrantLog log)
+    /// <summary>Answers a proxy report for this epoch. Its sender lacks a report that this instance may have.</summary>
+    /// <remarks>The log since an agreement in this epoch is left out. The sender has missed that agreement, and could
+    /// mistake it for an earlier one in the same view.</remarks>
+    public void Answer(Member sender, NodeId subject)
+    {
+        Send(isLast: false);
+        if (subject != self)
+        {
+            IEnumerable<GrantLog> logs = directory.Logs.SinceAgreements
+                .Where(log => !directory.IsAgreed || log.AgreedView != directory.View.Hash);
+            Send(subject, [sender], logs, isLast: false);
+        }
+    }
+
+    private void Send(NodeId subject, IReadOnlyList<Member> receivers, IEnumerable<GrantLog> logs, bool isLast)
+    {
+        foreach (GrantLog log in logs)
         {
             ProxyReport? report = null;
-            foreach (Member member in directory.View.Members.Where(member => member.Id != self && member.Id != subject))
+            foreach (Member member in receivers.Where(member => member.Id != self && member.Id != subject))
             {
                 long epoch = epochs.GetValueOrDefault(member.Id);
                 if (_sent.Add((subject, member.Id, epoch, log.AgreedView)))
