@@ -57,6 +57,19 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
+    public Task Sender_should_wait_only_once_for_a_member_that_needs_seconds_to_reply([Values(1.2, 2, 3)] double lag) =>
+        TestCluster.RunAsync(1, lag, static async (cluster, lag) =>
+        {
+            Pair pair = await Pair.OpenAsync(cluster);
+            pair.Receiver.Lag = Seconds(lag);
+            await pair.SendAsync(1, 50, bytes: 50_000, pause: Seconds(0.1));
+
+            TimeSpan taken = await cluster.MeasureAsync(() => pair.SendAsync(51, 150, 50_000, pause: Seconds(0.1)));
+
+            Assert.That(taken, Is.LessThan(Seconds(10.1)));
+        });
+
+    [Test]
     public Task Opening_during_a_cut_should_report_a_gap_when_that_ends([Values] bool isCut) =>
         TestCluster.RunAsync(1, isCut, static async (cluster, isCut) =>
         {
