@@ -344,7 +344,8 @@ check_benchmarks() {
   run_built NodeGroups.Benchmarks hubs --rounds 1 --seconds 0.05 --messages 20
   run_built NodeGroups.Benchmarks clients --clients 30 --rounds 1 --seconds 0.05
   run_built NodeGroups.Benchmarks faults --restarts 1
-  run_built NodeGroups.Benchmarks routing --rounds 1 --seconds 0.05 --warm-up 0
+  run_built NodeGroups.Benchmarks routing --rounds 1 --warm-up 0 --round-trip 1.5
+  run_built NodeGroups.Benchmarks routing --rounds 1 --warm-up 0 --unrouted
   run_built NodeGroups.Benchmarks --job dry --inProcess --filter '*' --artifacts "$work/benchmarks"
   has_program redis-server || skip 'All ran, but not beside Redis: redis-server is missing.'
   run_built NodeGroups.Benchmarks footprint --seconds 0.1

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net.Sockets;
+using NodeGroups.Benchmarks.Links;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Backplanes;
@@ -16,16 +17,23 @@ internal sealed class Farm : IDisposable
     private readonly List<LoadClient> _clients = [];
     private readonly string? _redis;
     private readonly HostNetwork? _network;
+    private readonly DelayedNetwork? _delays;
     private readonly CancellationToken _cancellation;
     private readonly string[] _options;
 
     /// <param name="redis">The address of Redis; null to use NodeGroups.</param>
     /// <param name="network">A host for each server, and one more for all clients; null to use loopback.</param>
     /// <param name="cancellationToken">Cancels all waiting.</param>
+    /// <param name="delays">Delays the connections between the nodes, or to Redis; null for none.</param>
     /// <param name="options">Further options of <see cref="ServerCommand"/>.</param>
-    public Farm(string? redis, HostNetwork? network, CancellationToken cancellationToken, params string[] options)
+    public Farm(
+        string? redis,
+        HostNetwork? network,
+        CancellationToken cancellationToken,
+        DelayedNetwork? delays = null,
+        params string[] options)
     {
-        _options = options;
+        (_options, _delays) = (options, delays);
         (_redis, _network, _cancellation) = (redis, network, cancellationToken);
         try
         {
@@ -77,12 +85,13 @@ internal sealed class Farm : IDisposable
 
     private void Start(int place)
     {
-        string[] backplane = _redis is not null ? ["--redis", _redis]
+        string[] backplane = _redis is not null ? ["--redis", _delays?.Reach(_redis) ?? _redis]
             : _servers is [{ NodeAddress.Length: > 0 }, ..] ? ["--seed", _servers[place == 0 ? 1 : 0].NodeAddress]
             : [];
         string host = _network is null ? "127.0.0.1" : HostNetwork.AddressOf(place);
         ProcessStartInfo start = SelfStart.Create(["server", "--host", host, .. backplane, .. _options]);
         _network?.Place(start, place);
+        _delays?.Place(start);
         _servers.Insert(place, new ServerProcess(start, _cancellation));
         _clients.Insert(place, CreateClient(_servers[place]));
         _clients[place].StartAsync().Finish(_cancellation);

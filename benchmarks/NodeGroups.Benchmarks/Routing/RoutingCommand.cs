@@ -1,110 +1,167 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net;
-using System.Net.Http.Json;
 using System.Net.Sockets;
 using NodeGroups.Benchmarks.Backplanes;
+using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Sessions;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Routing;
 
-/// <summary>Compares a forwarded request, which is encrypted, with a hop through YARP without TLS.</summary>
+/// <summary>Compares a forwarded request, which is encrypted, with a hop through YARP, with and without TLS.</summary>
 internal static class RoutingCommand
 {
-    private const int Callers = 32;
+    private const int HubClients = 16;
     private const int StalledDownloads = 200;
     private const int Holder = 0;
     private const int Entry = 1;
 
+    /// <summary>A transfer of 50 MB takes as long as about this many other rounds.</summary>
+    private const int RoundsPerTransfer = 5;
+
     /// <summary>Two processes of one program differ by several percent, so one pair cannot show a cost of 3%.</summary>
     private const int ProcessPairs = 9;
 
-    private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The rounds of each measurement.", 9, 1, 1000);
-    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 0.5, 60);
-    private static readonly Option<int> s_warmUp = Declare.Number("--warm-up", "The rounds before those that count.", 8, 0, 1000);
+    private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The rounds of each row.", 35, 1, 1000);
+    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 0.05, 60);
+    private static readonly Option<int> s_warmUp =
+        Declare.Number("--warm-up", "The rounds of each row before the first that counts.", 25, 0, 1000);
+
+    private static readonly Option<double> s_roundTrip = DelayedNetwork.CreateOption();
+    private static readonly Option<string> s_only = Declare.Text("--only", "Measure the rows that contain this text.", "");
+    private static readonly Option<bool> s_unrouted =
+        Declare.Flag("--unrouted", "Instead, measure an endpoint that is not routed, with and without routing.");
+
+    private static readonly Row s_busy = new("small GETs, 32 callers", 32, static (hop, _) => hop.GetAsync("name"));
+    private static readonly Row[] s_rows =
+    [
+        new("small GETs, one caller", 1, static (hop, _) => hop.GetAsync("name")),
+        new("small GETs, 16 callers", 16, static (hop, _) => hop.GetAsync("name")),
+        s_busy,
+        new("small POSTs, one caller", 1, static (hop, _) => hop.PostSmallAsync()),
+        new("pages of 50 KB, one caller", 1, static (hop, _) => hop.GetAsync("page")),
+        new("hub invocations, one client", 1, static (hop, client) => hop.InvokeAsync(client)),
+        new($"hub invocations, {HubClients} clients", HubClients, static (hop, client) => hop.InvokeAsync(client)),
+        new("MB of a download of 50 MB", 1, static (hop, _) => hop.GetAsync("download"), IsTransfer: true),
+        new("MB of an upload of 50 MB", 1, static (hop, _) => hop.UploadAsync(), IsTransfer: true),
+    ];
 
     public static Command Create()
     {
-        Command command = new("routing", "Measures forwarded requests next to a hop through YARP.") { s_rounds, s_seconds, s_warmUp };
-        command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
+        Command command = new("routing", "Measures forwarded requests next to a hop through YARP.")
+        {
+            s_rounds, s_seconds, s_warmUp, s_roundTrip, s_only, s_unrouted,
+        };
+        command.SetInterruptibleAction(static (arguments, token) =>
+        {
+            (arguments.GetValue(s_unrouted) ? CompareUnroutedAsync(arguments, token) : CompareHopsAsync(arguments, token))
+                .GetAwaiter().GetResult();
+            return 0;
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(ParseResult arguments, CancellationToken token)
+    private static async Task CompareHopsAsync(ParseResult arguments, CancellationToken token)
     {
-        (int rounds, int warmUp, double seconds) = (arguments.GetValue(s_rounds), arguments.GetValue(s_warmUp), arguments.GetValue(s_seconds));
-        using SessionFarm farm = new(redis: null, token, RoutingServer.Name);
-        using HttpClient client = new(new SocketsHttpHandler { UseProxy = false });
+        using DelayedNetwork network = new(arguments.GetValue(s_roundTrip));
+        using SessionFarm farm = new(redis: null, token, RoutingServer.Name) { Network = network };
         await farm.AddAsync();
         await farm.AddAsync();
         await farm.VisitAsync(Holder, "/hold");
-        await farm.VisitAsync(Entry, $"/target?url={farm.Urls[Holder]}");
-        string[] hops = [$"{farm.Urls[Entry]}/routed", $"{farm.Urls[Entry]}/yarp"];
-        byte[] large = new byte[RoutingServer.LargeBytes];
+        foreach (Uri url in (await farm.VisitAsync(Holder, "/urls")).Split(' ').Select(static url => new Uri(url)))
+        {
+            await farm.VisitAsync(Entry, $"/target?scheme={url.Scheme}&address={network.Reach(url.Authority)}");
+        }
 
-        Console.WriteLine($"{"",-44}{"NodeGroups",12}{"YARP",12}{"Ratio",8}  Target");
-        await CompareAsync("requests per second, 32 callers", "at least 0.7", hops, url => RateAsync(Callers, () => GetAsync($"{url}/name")));
-        await CompareAsync("latency of a small GET, in µs", "at most 3", hops, async url => 1e6 / await RateAsync(1, () => GetAsync($"{url}/name")));
-        await CompareAsync("latency of a small POST, in µs", "at most 4", hops, async url =>
-            1e6 / await RateAsync(1, () => PostAsync($"{url}/sum", JsonContent.Create((int[])[1, 2, 3]))));
-        await CompareAsync("download of 50 MB, in MB/s", "at least 0.25", hops, async url => 50 * await RateAsync(1, () => GetAsync($"{url}/download")));
-        await CompareAsync("upload of 50 MB, in MB/s", "at least 0.25", hops, async url =>
-            50 * await RateAsync(1, () => PostAsync($"{url}/upload", new ByteArrayContent(large))));
-        Console.WriteLine($"{"heap per stalled download, in KB",-44}{await MeasureStalledAsync(farm, client, token),12:N0}{"",20}  at most 400");
+        string entry = farm.Urls[Entry];
+        await using HopClient ours = await ConnectAsync($"{entry}/routed", entry + RoutingServer.HubPath);
+        await using HopClient encrypted = await ConnectAsync($"{entry}/yarp/https", $"{entry}/yarp/https/hub");
+        await using HopClient plain = await ConnectAsync($"{entry}/yarp/http", $"{entry}/yarp/http/hub");
+        HopClient[] hops = [ours, encrypted, plain];
+        Row[] rows = [.. s_rows.Where(row => row.Name.Contains(arguments.GetValue(s_only)!, StringComparison.Ordinal))];
+        foreach (Row row in rows)
+        {
+            await MeasureAsync(row, hops, arguments.GetValue(s_warmUp), arguments);
+        }
 
-        Console.WriteLine($"{Environment.NewLine}{"An endpoint that is not routed",-44}{"with routing",12}{"without",12}{"Ratio",8}  Target");
-        await farm.StopAllAsync();
+        Console.WriteLine($"{"per second",-36}{"NodeGroups",12}{"YARP, TLS",12}{"ratio",8}{"YARP",12}{"ratio",8}");
+        foreach (Row row in rows)
+        {
+            Print(row, await MeasureAsync(row, hops, arguments.GetValue(s_rounds), arguments));
+        }
 
-        // New processes take longer to reach their final code.
-        warmUp *= 3;
-        List<(double Ours, double Theirs)> pairs = [];
+        Console.WriteLine($"Heap per stalled download: {await MeasureStalledAsync(farm, token):N0} KB");
+
+        async Task<HopClient> ConnectAsync(string prefix, string socketUrl)
+        {
+            HopClient hop = new(prefix, token);
+            for (int client = 0; client < HubClients; client++)
+            {
+                await hop.ConnectAsync(farm.Urls[Holder], socketUrl);
+            }
+
+            return hop;
+        }
+    }
+
+    private static async Task CompareUnroutedAsync(ParseResult arguments, CancellationToken token)
+    {
+        List<double[]> rounds = [];
         for (int i = 0; i < ProcessPairs; i++)
         {
             using SessionFarm pair = new(redis: null, token, RoutingServer.Name);
             await pair.AddAsync();
             await pair.AddAsync(RoutingServer.WithoutRouting);
-            pairs.AddRange(
-                await MeasureAsync([.. pair.Urls], url => RateAsync(Callers, () => GetAsync($"{url}/direct/name"))));
+            await using HopClient with = new($"{pair.Urls[0]}/direct", token);
+            await using HopClient without = new($"{pair.Urls[1]}/direct", token);
+            await MeasureAsync(s_busy, [with, without], s_rows.Length * arguments.GetValue(s_warmUp), arguments);
+            rounds.AddRange(await MeasureAsync(s_busy, [with, without], arguments.GetValue(s_rounds), arguments));
         }
 
-        Print("requests per second, 32 callers", "at least 0.97", pairs);
-        return 0;
+        Console.WriteLine($"{"per second",-36}{"routing",12}{"without",12}{"ratio",8}");
+        Print(s_busy, rounds);
+    }
 
-        async Task CompareAsync(string what, string target, string[] urls, Func<string, Task<double>> measure) =>
-            Print(what, target, await MeasureAsync(urls, measure));
-
-        // Each round measures both sides, so that the ratio does not depend on the machine's drift.
-        async Task<List<(double Ours, double Theirs)>> MeasureAsync(string[] urls, Func<string, Task<double>> measure)
+    /// <returns>Each round's rate of each hop. The rounds are short, because the machine's speed drifts.</returns>
+    private static async Task<List<double[]>> MeasureAsync(Row row, HopClient[] hops, int rounds, ParseResult arguments)
+    {
+        List<double[]> results = [];
+        for (int round = 0; round < rounds; round += row.IsTransfer ? RoundsPerTransfer : 1)
         {
-            List<(double Ours, double Theirs)> results = [];
-            for (int round = 0; round < warmUp + rounds; round++)
+            results.Add(new double[hops.Length]);
+            foreach ((int index, HopClient hop) in hops.Index())
             {
-                results.Add((await measure(urls[0]), await measure(urls[1])));
+                Stopwatch time = Stopwatch.StartNew();
+                int[] counts = await Task.WhenAll(Enumerable.Range(0, row.Callers).Select(caller => Task.Run(async () =>
+                {
+                    int count = 0;
+                    for (; count == 0 || time.Elapsed.TotalSeconds < arguments.GetValue(s_seconds); count++)
+                    {
+                        await row.SendAsync(hop, caller);
+                    }
+
+                    return count;
+                })));
+                double units = counts.Sum() * (row.IsTransfer ? RoutingServer.LargeBytes / 1e6 : 1);
+                results[^1][index] = units / time.Elapsed.TotalSeconds;
             }
-
-            return results[warmUp..];
         }
 
-        static void Print(string what, string target, List<(double Ours, double Theirs)> results)
-        {
-            double ratio = results.Select(static one => one.Ours / one.Theirs).Median();
-            Console.WriteLine(
-                $"{what,-44}{results.Select(static one => one.Ours).Median(),12:N0}{results.Select(static one => one.Theirs).Median(),12:N0}{ratio,8:F2}  {target}");
-        }
+        return results;
+    }
 
-        Task<double> RateAsync(int callers, Func<Task> request) => SessionServer.RepeatAsync(callers, seconds, _ => request());
+    private static void Print(Row row, List<double[]> rounds)
+    {
+        IEnumerable<string> peers = Enumerable.Range(1, rounds[0].Length - 1).Select(peer =>
+            $"{Median(rates => rates[peer]),12:N0}{Median(rates => rates[0] / rates[peer]),8:F2}");
+        Console.WriteLine($"{row.Name,-36}{Median(static rates => rates[0]),12:N0}{string.Concat(peers)}");
 
-        async Task GetAsync(string url)
-        {
-            using Stream body = await client.GetStreamAsync(url, token);
-            await body.CopyToAsync(Stream.Null, token);
-        }
-
-        async Task PostAsync(string url, HttpContent body) => (await client.PostAsync(url, body, token)).EnsureSuccessStatusCode().Dispose();
+        double Median(Func<double[], double> select) => rounds.Select(select).Median();
     }
 
     /// <returns>The KB that both instances together keep for a download whose client does not read.</returns>
-    private static async Task<double> MeasureStalledAsync(SessionFarm farm, HttpClient client, CancellationToken token)
+    private static async Task<double> MeasureStalledAsync(SessionFarm farm, CancellationToken token)
     {
         double before = await MeasureHeapsAsync();
         List<Socket> stalled = [];
@@ -117,11 +174,13 @@ internal static class RoutingCommand
 
         // The sockets' buffers fill first.
         await Task.Delay(TimeSpan.FromSeconds(4), token);
-        await client.GetStringAsync($"{farm.Urls[Entry]}/routed/name", token);
+        await farm.VisitAsync(Entry, "/routed/name");
         double during = await MeasureHeapsAsync();
         stalled.ForEach(static socket => socket.Dispose());
         return (during - before) / StalledDownloads / 1000;
 
         async Task<double> MeasureHeapsAsync() => await farm.QueryAsync(Holder, $"/heap") + await farm.QueryAsync(Entry, $"/heap");
     }
+
+    private sealed record Row(string Name, int Callers, Func<HopClient, int, Task> SendAsync, bool IsTransfer = false);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using NodeGroups.Benchmarks.Links;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Sessions;
@@ -22,6 +23,9 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
     /// <summary>Gets the file with the certificate of Redis, if the servers connect to it with TLS.</summary>
     public string? RedisCertificateFile { get; init; }
 
+    /// <summary>Gets the network between the nodes; null for plain loopback.</summary>
+    public DelayedNetwork? Network { get; init; }
+
     public IReadOnlyList<string> Urls => _urls;
 
     public double ProcessorSeconds => _processes.Average(static one => one.Process.TotalProcessorTime.TotalSeconds);
@@ -36,6 +40,7 @@ internal sealed class SessionFarm(string? redis, CancellationToken token, string
         start.Environment[SessionServer.CertificateVariable] = RedisCertificateFile;
         start.Environment["NODEGROUPS_KEY"] = _key;
         start.Environment["NodeGroups__SeedsFolder"] = _folder.FullName;
+        Network?.Place(start);
         Array.ForEach(variables, variable => start.Environment[variable] = "1");
 
         // The servers share their key ring there.

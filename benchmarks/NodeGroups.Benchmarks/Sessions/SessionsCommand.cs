@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime;
 using NodeGroups.Benchmarks.Backplanes;
+using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Harness;
 
@@ -22,12 +23,13 @@ internal static class SessionsCommand
     private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 2, 60);
     private static readonly Option<string> s_redis = Declare.Text("--redis", "The path of redis-server, if it is not on the PATH.");
     private static readonly Option<bool> s_withoutRedis = Declare.Flag("--without-redis", "Measure only NodeGroups.");
+    private static readonly Option<double> s_roundTrip = DelayedNetwork.CreateOption();
 
     public static Command Create()
     {
         Command command = new("sessions", "Measures the distributed cache beside Redis.")
         {
-            s_servers, s_seconds, s_redis, s_withoutRedis,
+            s_servers, s_seconds, s_redis, s_withoutRedis, s_roundTrip,
         };
         command.SetInterruptibleAction(static (arguments, token) => RunAsync(arguments, token).GetAwaiter().GetResult());
         return command;
@@ -36,6 +38,7 @@ internal static class SessionsCommand
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken token)
     {
         Console.WriteLine($"{(GCSettings.IsServerGC ? "server" : "workstation")} garbage collector");
+        using DelayedNetwork network = new(arguments.GetValue(s_roundTrip));
         if (arguments.GetValue(s_withoutRedis))
         {
             Print([await MeasureOursAsync()]);
@@ -50,14 +53,18 @@ internal static class SessionsCommand
         Print(
         [
             await MeasureOursAsync(),
-            await MeasureColumnAsync("Redis", () => new SessionFarm(plain.Address, token)),
+            await MeasureColumnAsync("Redis", () => new SessionFarm(network.Reach(plain.Address), token)),
             await MeasureColumnAsync(
                 "Redis, TLS",
-                () => new SessionFarm(encrypted.Address, token) { RedisCertificateFile = certificate.CertificateFile }),
+                () => new SessionFarm(network.Reach(encrypted.Address), token)
+                {
+                    RedisCertificateFile = certificate.CertificateFile,
+                }),
         ]);
         return 0;
 
-        Task<Column> MeasureOursAsync() => MeasureColumnAsync("NodeGroups", () => new SessionFarm(redis: null, token));
+        Task<Column> MeasureOursAsync() =>
+            MeasureColumnAsync("NodeGroups", () => new SessionFarm(redis: null, token) { Network = network });
 
         async Task<Column> MeasureColumnAsync(string title, Func<SessionFarm> createFarm)
         {

@@ -34,7 +34,7 @@ internal static class FootprintCommand
 
         Stopwatch starting = Stopwatch.StartNew();
         List<double> starts = [];
-        using Farm without = Timed(new Farm(redis: null, network: null, token, "--alone"));
+        using Farm without = Timed(new Farm(redis: null, network: null, token, options: "--alone"));
         using Farm ours = Timed(new Farm(redis: null, network: null, token));
         using Farm theirs = Timed(new Farm(redis.Address, network: null, token));
 

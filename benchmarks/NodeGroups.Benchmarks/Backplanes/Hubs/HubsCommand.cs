@@ -1,4 +1,5 @@
 using System.CommandLine;
+using NodeGroups.Benchmarks.Links;
 using NodeGroups.Harness;
 
 namespace NodeGroups.Benchmarks.Backplanes;
@@ -13,18 +14,21 @@ internal static class HubsCommand
         Option<int> rounds = Declare.Number("--rounds", "The number of rounds for each backplane.", 3, 1, 100);
         Option<double> seconds = Declare.Positive("--seconds", "How long to send for a rate.", 1.5, 60);
         Option<int> messages = Declare.Number("--messages", "The number of messages for a time.", 1000, 1, 100_000);
+        Option<double> roundTrip = DelayedNetwork.CreateOption();
         Command command = new("hubs", "Measures three servers with a client each, beside the Redis backplane.")
         {
-            program, rounds, seconds, messages,
+            program, rounds, seconds, messages, roundTrip,
         };
         command.SetInterruptibleAction((arguments, cancellationToken) =>
         {
             TimeSpan duration = TimeSpan.FromSeconds(arguments.GetValue(seconds));
+            using DelayedNetwork delays = new(arguments.GetValue(roundTrip));
             SideBySide.Run(
                 arguments.GetValue(program),
                 arguments.GetValue(rounds),
                 farm => new HubRound(farm, duration, arguments.GetValue(messages), cancellationToken).Run(),
-                cancellationToken);
+                cancellationToken,
+                delays);
             return 0;
         });
         return command;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using NodeGroups.Benchmarks.Links;
 using NodeGroups.Benchmarks.Peers;
 using NodeGroups.Harness;
 
@@ -11,11 +12,13 @@ internal static class SideBySide
     /// <param name="rounds">The number of rounds for each backplane.</param>
     /// <param name="measure">Runs one round, in servers that have just started.</param>
     /// <param name="cancellationToken">Cancels the waiting for the servers.</param>
+    /// <param name="delays">The network of the backplanes; null for plain loopback.</param>
     public static void Run(
         string? redisProgram,
         int rounds,
         Func<Farm, IReadOnlyList<Figure>> measure,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken,
+        DelayedNetwork? delays = null)
     {
         BrokerServer? redis = StartRedis(redisProgram);
         List<Figure> ours = [];
@@ -37,7 +40,7 @@ internal static class SideBySide
 
         IReadOnlyList<Figure> RunRound(int round, string? address)
         {
-            using Farm farm = new(address, network: null, cancellationToken);
+            using Farm farm = new(address, network: null, cancellationToken, delays);
             IReadOnlyList<Figure> figures = measure(farm);
             Console.WriteLine($"round {round}, {(address is null ? "NodeGroups" : "Redis")}: "
                 + string.Join("  ", figures.Select(static figure => Text(figure.Value, figure.Format))));

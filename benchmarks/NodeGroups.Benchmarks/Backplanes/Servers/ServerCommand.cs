@@ -39,7 +39,8 @@ internal static class ServerCommand
     {
         signalR.AddNodeGroups().Services.AddNodeGroups(options =>
         {
-            options.Listen = new NodeAddress(host, 0);
+            options.Listen = ReadAddress("NodeGroups__Listen") ?? new NodeAddress(host, 0);
+            options.Advertise = ReadAddress("NodeGroups__Advertise");
             options.Security = ClusterSecurity.InsecurePlainText();
             if (seed is not null)
             {
@@ -47,6 +48,9 @@ internal static class ServerCommand
             }
         });
     }
+
+    private static NodeAddress? ReadAddress(string variable) =>
+        Environment.GetEnvironmentVariable(variable) is { } address ? NodeAddress.Parse(address) : null;
 
     private static void Run(string host, Action<ISignalRServerBuilder> addBackplane)
     {
