@@ -117,7 +117,7 @@ internal sealed class SlowInstanceTests
         cluster.CutOneWay(slow, leaving);
 
         _ = cluster.StopAsync(leaving);
-        await cluster.UntilAsync(() => !entry.Node.All.View.Contains(leaving.Node.Id), Seconds(30));
+        await cluster.UntilAsync(() => entry.Node.All.View.Members.Count == after.Ids.Length, Seconds(30));
 
         Assert.That(await cluster.MeasureAsync(() => entry.HoldAsync(moved[1])), Is.LessThan(Seconds(1.2)));
         Assert.That(await entry.TryHoldAsync(moved[0]), Is.Null);
