@@ -25,6 +25,9 @@ internal sealed class DelayBasedWindow(int smallest, int first, int largest)
 
     public int Bytes { get; private set; } = first;
 
+    /// <summary>Gets the queueing delay above which the window shrinks. It may be shorter than the default.</summary>
+    public TimeSpan ToleratedDelay { get; init; } = s_toleratedDelay;
+
     /// <summary>
     /// Gets the delay without queueing, which is the shortest delay on the current route; null before the first reply.
     /// </summary>
@@ -37,13 +40,14 @@ internal sealed class DelayBasedWindow(int smallest, int first, int largest)
     {
         RoundTrip = TimeSpan.Min(delay, RoundTrip ?? delay);
         bool isLate = delay > RoundTrip + s_toleratedDelay + excused;
+        bool isQueued = delay > RoundTrip + ToleratedDelay + excused;
         _lateReplies = isLate && Bytes == smallest && delay <= s_longestRoundTrip ? _lateReplies + 1 : 0;
         if (_lateReplies >= LateRepliesLimit)
         {
             RoundTrip = delay;
         }
 
-        Bytes = Math.Clamp(isLate ? Bytes - (bytes / 2) : Bytes + bytes, smallest, largest);
+        Bytes = Math.Clamp(isQueued ? Bytes - (bytes / 2) : Bytes + bytes, smallest, largest);
     }
 
     /// <summary>Returns to the smallest window.</summary>

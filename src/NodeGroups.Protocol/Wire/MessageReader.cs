@@ -6,7 +6,7 @@ internal static class MessageReader
     /// <summary>Returns whether this build knows a message number.</summary>
     public static bool IsKnown(MessageTag tag) => tag is (>= MessageTag.Ping and <= MessageTag.JoinQueued)
         or (>= MessageTag.Rumor and <= MessageTag.RumorRun)
-        or (>= MessageTag.GossipChunk and <= MessageTag.CallHeaders);
+        or (>= MessageTag.GossipChunk and <= MessageTag.ChannelBatch);
 
     /// <summary>Returns whether messages with a number travel in the membership lane.</summary>
     public static bool IsMembership(MessageTag tag) => tag <= MessageTag.JoinQueued;
@@ -19,6 +19,7 @@ internal static class MessageReader
         MessageTag.CallRequest => ReadCallRequest(ref reader),
         MessageTag.CallReply => ReadCallReply(ref reader),
         MessageTag.CallCancel => TryReadCallId(ref reader, out ulong id) ? new CallCancel(id) : null,
+        MessageTag.ChannelBatch => ReadChannelBatch(ref reader),
         MessageTag.GossipControl => ReadControl(ref reader),
         MessageTag.GossipDigest => ReadDigest(ref reader),
         MessageTag.FloorsRequest =>
@@ -75,6 +76,15 @@ internal static class MessageReader
         && reader.TryReadText(ProtocolLimits.ErrorTextBytes, out string error)
         && reader.TryReadPayload(out ReadOnlyMemory<byte> payload)
             ? new CallReply(id, (CallResult)result, error, payload)
+            : null;
+
+    private static ChannelBatch? ReadChannelBatch(ref WireReader reader) =>
+        reader.TryReadName(optional: false, out GroupName channel)
+        && reader.TryReadVarint(out ulong senderToken) && senderToken > 0
+        && reader.TryReadVarint(out ulong receiverToken)
+        && reader.TryReadVarint(long.MaxValue, out ulong sequence)
+        && reader.TryReadSlice(out ReadOnlyMemory<byte> body)
+            ? new ChannelBatch(channel.Value, senderToken, receiverToken, sequence, body)
             : null;
 
     private static GossipControl? ReadControl(ref WireReader reader) =>

@@ -34,4 +34,5 @@ internal enum MessageTag : byte
     RunTrace = 35,
     RunHeaders = 36,
     CallHeaders = 37,
+    ChannelBatch = 38,
 }

@@ -55,5 +55,6 @@ internal static class SampleMessages
         TraceHeaders headers = new("vendor=1", "tenant=a%20b, plan=gold");
         yield return new RumorTrace("orders", Other, 5, new("00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01", headers));
         yield return new CallHeaders(300, headers);
+        yield return new ChannelBatch("chat", 1, 2, 300, new byte[] { 7, 0, 0, 0, 42 });
     }
 }

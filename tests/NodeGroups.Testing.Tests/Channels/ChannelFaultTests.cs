@@ -21,6 +21,7 @@ internal sealed class ChannelFaultTests
             await cluster.UntilAsync(() => pair.Seen.Contains("30"), Seconds(2));
             Assert.That(pair.TakeSeen(), Is.EqualTo(["lost", .. Numbers(1, 30)]));
             await cluster.UntilWholeAsync();
+            await cluster.DelayAsync(2 * cluster.Latency);
 
             // The queue overflows. The sender waits until the member counts as stalled, and not again.
             cluster.Cut(pair.Sender, pair.Receiver);
@@ -261,10 +262,11 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
-    public Task Link_that_slows_down_under_a_full_window_should_lose_and_repeat_nothing() =>
-        TestCluster.RunAsync(1, static async cluster =>
+    public Task Link_that_slows_down_under_a_full_window_should_lose_and_repeat_nothing(
+        [Values(0.001, 0.015)] double latency) =>
+        TestCluster.RunAsync(1, latency, static async (cluster, latency) =>
         {
-            cluster.Latency = Seconds(0.015);
+            cluster.Latency = Seconds(latency);
             Pair pair = await Pair.OpenAsync(cluster);
             _ = pair.SendAsync(1, 200, bytes: 100_000);
             await cluster.UntilAsync(() => pair.Seen.Contains("50"));

@@ -21,18 +21,24 @@ internal static class ChannelLimits
 
     public const int BatchBytes = 64 << 10;
 
-    /// <summary>The maximum number of batches in flight to a member.</summary>
-    public const int BatchesInFlight = BackpressureBytes / BatchBytes;
+    /// <summary>The maximum number of unacknowledged batches to a member. Further messages share a batch.</summary>
+    public const int StreamedBatches = 64;
 
-    /// <summary>The maximum number of batches, from all senders, that wait for earlier batches. Each occupies a handler
+    /// <summary>The maximum number of calls in flight to a member.</summary>
+    public const int CallsInFlight = BackpressureBytes / BatchBytes;
+
+    /// <summary>The maximum number of calls, from all senders, that wait for earlier batches. Each occupies a handler
     /// slot, and a blocked receiver must leave slots for other channels.</summary>
-    public const int EarlyBatches = 3 * BatchesInFlight;
+    public const int EarlyCalls = 3 * CallsInFlight;
 
     /// <summary>The most links to nodes outside the view that greetings can cause.</summary>
     public const int UnknownNodes = 1024;
 
     /// <summary>The maximum number of members that the reply to a greeting lists.</summary>
     public const int NewMembers = 32;
+
+    /// <summary>Gets how long a streamed batch waits at most for its poll, so that many batches share one.</summary>
+    public static TimeSpan PollDelay => TimeSpan.FromMilliseconds(100);
 
     public static TimeSpan CallTimeout => TimeSpan.FromSeconds(1);
 

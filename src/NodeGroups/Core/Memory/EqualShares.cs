@@ -1,7 +1,7 @@
 namespace NodeGroups.Runtime;
 
-/// <summary>Divides a small heap's memory budget among channels' queues of outgoing messages. Each queue may use what
-/// the others leave free, and always at least an equal share. Thread-safe.</summary>
+/// <summary>Divides a memory budget among channels' queues. Each queue may use what the others leave free, and always
+/// at least an equal share. Thread-safe.</summary>
 internal sealed class EqualShares(long bytes)
 {
     private int _queues;

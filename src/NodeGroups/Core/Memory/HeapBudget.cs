@@ -63,6 +63,10 @@ internal sealed class HeapBudget(long heap, NodeOptions options, ILogger logger)
     /// <summary>Gets the share of the channels' queues for members that senders do not wait for.</summary>
     public EqualShares? Channels { get; } = Divide(heap, 8) is { } bytes ? new EqualShares(bytes) : null;
 
+    /// <summary>Gets the share of the channels' batches that wait for their receivers. It also applies to a large heap,
+    /// and senders repeat what it drops.</summary>
+    public EqualShares UnreadBatches { get; } = new(Math.Min(heap, LargeHeap) / 32);
+
     private bool HasDefaultSendQueues => options.Transport.SendQueueBytes == s_transport.SendQueueBytes;
 
     /// <summary>Reduces a transport's default queue sizes to fit the heap.</summary>

@@ -38,6 +38,29 @@ internal sealed class ChannelEndTests
     }
 
     [Test]
+    public async Task Message_that_a_closing_member_has_read_should_not_count_as_dropped()
+    {
+        using AwaitedLog log = new();
+        await using MemoryCluster cluster = new();
+        Node[] nodes =
+        [
+            await cluster.StartAsync(
+                "receiver", options => (options.TimeProvider, options.LoggerFactory) = (new FakeTimeProvider(), log)),
+            await cluster.StartAsync("sender", static options => options.TimeProvider = new FakeTimeProvider()),
+        ];
+        await nodes[0].All.WaitForMembersAsync(2, cluster.Token);
+        INodeChannel receiving = await nodes[0].OpenChannelAsync("chat", new FailingReceiver(), cluster.Token);
+        INodeChannel sending = await nodes[1].OpenChannelAsync("chat", new FailingReceiver(), cluster.Token);
+        await sending.SendAsync(sending.Members[0], new byte[1]);
+        await log.FirstAsync(ReceiverFailed);
+
+        await receiving.DisposeAsync();
+
+        Assert.That(sending.Recipients, Is.Empty);
+        Assert.That(nodes[1].Channels.Drops.Closed, Is.Zero);
+    }
+
+    [Test]
     public async Task Closing_should_end_in_time_although_a_member_confirms_nothing()
     {
         WaitingTimes time = new();

@@ -178,8 +178,7 @@ internal sealed class SmallHeapTests
     public async Task Stalled_members_of_channels_should_share_their_part()
     {
         EqualShares shares = new(6 << 20);
-        ChannelOutbox[] outboxes =
-            [.. Enumerable.Range(0, 3).Select(_ => new ChannelOutbox(ChannelLimits.BatchBytes, lagLimit: null, TimeProvider.System, shares))];
+        ChannelOutbox[] outboxes = [.. Enumerable.Range(0, 3).Select(_ => CreateOutbox(shares))];
         Array.ForEach(outboxes, static outbox => outbox.SetStalled(true));
 
         for (int i = 0; i < 900; i++)
@@ -198,7 +197,7 @@ internal sealed class SmallHeapTests
         List<ChannelOutbox> outboxes = [];
         foreach (int rows in (int[])[60, 60, 250])
         {
-            outboxes.Add(new ChannelOutbox(ChannelLimits.BatchBytes, lagLimit: null, TimeProvider.System, shares));
+            outboxes.Add(CreateOutbox(shares));
             outboxes[^1].SetStalled(true);
             for (int i = 0; i < rows; i++)
             {
@@ -208,6 +207,9 @@ internal sealed class SmallHeapTests
 
         Assert.That(outboxes.Select(static outbox => outbox.Discard()), Is.EqualTo([60, 60, 250]));
     }
+
+    private static ChannelOutbox CreateOutbox(EqualShares shares) =>
+        new(ChannelLimits.BatchBytes, lagLimit: null, TimeProvider.System, shares, static _ => { });
 
     private static ValueTask<Node> StartAsync(MemoryCluster cluster, AwaitedLog log)
     {
