@@ -45,7 +45,7 @@ internal static class Upload
                 hop.Abort();
             }
 
-            hop.Post(FrameKind.End);
+            hop.Post(FrameKind.End, willFlush: true);
             hop.Flush();
         }
         catch (BadHttpRequestException exception) when (!http.RequestAborted.IsCancellationRequested
@@ -78,6 +78,11 @@ internal static class Upload
             source.AdvanceTo(result.Buffer.GetPosition(count));
             await hop.WriteAsync(buffer.AsMemory(0, count), hop.Aborted).ConfigureAwait(false);
             ArrayPool<byte>.Shared.Return(buffer);
+            if (!isLast && count < HopLink.LargeFrameBytes)
+            {
+                hop.Flush();
+            }
+
             copied += count;
         }
 

@@ -1,3 +1,5 @@
+using NodeGroups.Runtime;
+
 namespace NodeGroups.Routing;
 
 /// <summary>The kinds of frames between a request's entry, which has the client's connection, and its holder, which
@@ -54,5 +56,26 @@ internal enum FrameKind : byte
     Complete = 17,
 }
 
-/// <summary>A received frame of one stream.</summary>
-internal readonly record struct Frame(FrameKind Kind, byte[] Data);
+/// <summary>A received frame of one stream. Only large data is in a pooled array, which can be longer.</summary>
+internal readonly record struct Frame(FrameKind Kind, ArraySegment<byte> Data)
+{
+    public static Frame Copy(FrameKind kind, ReadOnlySpan<byte> data)
+    {
+        byte[] array = IsPooled(kind, data.Length) ? BufferPool.Shared.Rent(data.Length) : new byte[data.Length];
+        data.CopyTo(array);
+        return new Frame(kind, new ArraySegment<byte>(array, 0, data.Length));
+    }
+
+    /// <summary>Frees the data after its last use. A frame that is never read leaves its array to the garbage
+    /// collector.</summary>
+    public void Release()
+    {
+        if (IsPooled(Kind, Data.Count))
+        {
+            BufferPool.Shared.Return(Data.Array!);
+        }
+    }
+
+    private static bool IsPooled(FrameKind kind, int bytes) =>
+        kind == FrameKind.Data && bytes >= HopLink.LargeFrameBytes;
+}

@@ -5,8 +5,8 @@ namespace NodeGroups.Routing;
 
 /// <summary>Sends the frames of all streams to one instance in order, and packs them into few messages.
 /// Thread-safe.</summary>
-/// <remarks>A channel's second message waits for the acknowledgement of the first. So the head, body and end of a small
-/// response must leave together.</remarks>
+/// <remarks>Each message can cost a socket write. So the head, body and end of a small response should leave
+/// together.</remarks>
 /// <param name="send">Sends a message; false if the instance cannot get it.</param>
 /// <param name="onFailed">Runs if a message was not sent.</param>
 internal sealed class FrameSender(Func<ReadOnlyMemory<byte>, ValueTask<bool>> send, Action onFailed)
@@ -39,8 +39,9 @@ internal sealed class FrameSender(Func<ReadOnlyMemory<byte>, ValueTask<bool>> se
         return data;
     }
 
-    /// <summary>Queues a frame, which another thread sends unless <see cref="Flush"/> comes first.</summary>
-    public void Post(FrameKind kind, long number, ReadOnlySpan<byte> data)
+    /// <summary>Queues a frame, which another thread sends unless <see cref="Flush"/> comes first. If the caller will
+    /// flush, no thread is requested.</summary>
+    public void Post(FrameKind kind, long number, ReadOnlySpan<byte> data, bool willFlush = false)
     {
         lock (_lock)
         {
@@ -49,7 +50,7 @@ internal sealed class FrameSender(Func<ReadOnlyMemory<byte>, ValueTask<bool>> se
             BinaryPrimitives.WriteInt64LittleEndian(frame[1..], number);
             BinaryPrimitives.WriteInt32LittleEndian(frame[(1 + sizeof(long))..], data.Length);
             data.CopyTo(frame[HeaderBytes..]);
-            if (_isScheduled || _isSending)
+            if (willFlush || _isScheduled || _isSending)
             {
                 return;
             }

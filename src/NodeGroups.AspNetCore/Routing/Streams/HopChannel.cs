@@ -201,7 +201,7 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time, LoopGua
 
     private HopLink GetLink(Member member) => _links.TryGetValue(member.Id, out HopLink? link)
         ? link
-        : _links.GetOrAdd(member.Id, new HopLink(member, SendAsync, Break));
+        : _links.GetOrAdd(member.Id, new HopLink(member, SendAsync, Break, time));
 
     private void Break(HopLink link)
     {

@@ -6,7 +6,11 @@ namespace NodeGroups.Routing;
 /// downloads slow other streams down, but do not keep them out.</remarks>
 internal sealed class StreamBudget(long limit)
 {
+    /// <summary>A client that stalls keeps its wide window, and one such window already fills a link.</summary>
+    private const int WideWindows = 4;
+
     private long _used;
+    private int _wideWindows;
 
     public long Limit => limit;
 
@@ -17,9 +21,30 @@ internal sealed class StreamBudget(long limit)
 
     public bool TryReserve(int bytes) => TryAdd(bytes, limit);
 
-    public bool TryBorrow(int bytes) => TryAdd(bytes, limit / 2);
+    /// <param name="bytes">The further memory.</param>
+    /// <param name="widens">Whether the window becomes one of the few wide ones.</param>
+    public bool TryBorrow(int bytes, bool widens)
+    {
+        bool isAllowed = !widens || Interlocked.Increment(ref _wideWindows) <= WideWindows;
+        bool isBorrowed = isAllowed && TryAdd(bytes, limit / 2);
+        if (!isBorrowed)
+        {
+            Release(0, narrows: widens);
+        }
 
-    public void Release(int bytes) => Interlocked.Add(ref _used, -bytes);
+        return isBorrowed;
+    }
+
+    /// <param name="bytes">The memory.</param>
+    /// <param name="narrows">Whether the window is no longer a wide one.</param>
+    public void Release(int bytes, bool narrows = false)
+    {
+        Interlocked.Add(ref _used, -bytes);
+        if (narrows)
+        {
+            Interlocked.Decrement(ref _wideWindows);
+        }
+    }
 
     private bool TryAdd(int bytes, long ceiling)
     {

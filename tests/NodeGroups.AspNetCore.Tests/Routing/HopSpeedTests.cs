@@ -1,0 +1,87 @@
+using System.Collections.Concurrent;
+using NodeGroups.Routing;
+using NodeGroups.Testing;
+using static NodeGroups.AspNetCore.Tests.VirtualFarm;
+
+namespace NodeGroups.AspNetCore.Tests;
+
+/// <summary>The frames, round trips and windows of forwarded requests on a network with a round trip.</summary>
+internal sealed class HopSpeedTests
+{
+    private static readonly TimeSpan s_latency = TimeSpan.FromMilliseconds(0.75);
+
+    [Test]
+    public Task Small_request_should_take_one_round_trip_and_two_frames() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        const int Requests = 500;
+        TestHost[] hosts = await StartAsync(cluster);
+        long before = CountFrames();
+
+        TimeSpan taken = await cluster.MeasureAsync(async () =>
+        {
+            for (int i = 0; i < Requests; i++)
+            {
+                await hosts[1].GetAsync("/jobs/1/name");
+            }
+        });
+
+        Assert.That(taken / Requests / (2 * s_latency), Is.LessThan(1.05));
+        Assert.That((double)(CountFrames() - before) / Requests, Is.LessThan(2.5));
+
+        long CountFrames() => hosts.Sum(static host => host.Node.GetStatus().Totals.MessagesSent);
+    });
+
+    /// <remarks>Stalled downloads keep all wide windows, which return when those end.</remarks>
+    [Test]
+    public Task Download_should_get_a_wide_window_unless_stalled_ones_have_all() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartAsync(cluster);
+        Assert.That(await MeasureMegabytesAsync(), Is.GreaterThan(400));
+
+        List<HttpResponseMessage> stalled = [];
+        while (stalled.Count < 20)
+        {
+            stalled.Add(await hosts[1].OpenAsync("/jobs/1/download?blocks=1000"));
+            await (await stalled[^1].Content.ReadAsStreamAsync()).ReadExactlyAsync(new byte[2_000_000]);
+        }
+
+        Assert.That(hosts[1].Measure().Bytes, Is.LessThan((4 * (2 << 20)) + (stalled.Count * (256 << 10))));
+        Assert.That(await MeasureMegabytesAsync(), Is.InRange(110, 200));
+
+        stalled.ForEach(static response => response.Dispose());
+        await cluster.DelayAsync(Seconds(1));
+        Assert.That(await MeasureMegabytesAsync(), Is.GreaterThan(400));
+
+        async Task<double> MeasureMegabytesAsync() => 20 / (await cluster.MeasureAsync(async () =>
+        {
+            using HttpResponseMessage response = await hosts[1].OpenAsync("/jobs/1/download?blocks=400");
+            await response.Content.CopyToAsync(Stream.Null);
+        })).TotalSeconds;
+    });
+
+    [Test]
+    public void Link_that_breaks_should_acknowledge_its_last_large_frames()
+    {
+        using BlockingCollection<byte[]> sent = [];
+        Member peer = new(new NodeId(1, 1), "peer", new NodeAddress("peer", 1), MemberStatus.Alive, 0, []);
+        HopLink link = new(peer, SendAsync, static _ => { }, TimeProvider.System);
+        link.OnFrame(FrameKind.Data, 1, new byte[HopLink.LargeFrameBytes]);
+
+        link.Break();
+
+        Assert.That(sent.TryTake(out byte[]? message, TimeSpan.FromSeconds(30)));
+        Assert.That((FrameKind)message![0], Is.EqualTo(FrameKind.Received));
+
+        ValueTask<bool> SendAsync(Member member, ReadOnlyMemory<byte> bytes) => new(sent.TryAdd(bytes.ToArray()));
+    }
+
+    private static async Task<TestHost[]> StartAsync(TestCluster cluster)
+    {
+        cluster.Latency = s_latency;
+        TestHost[] hosts = await cluster.StartFarmAsync(2);
+        await hosts[0].HoldAsync("jobs/1");
+        return hosts;
+    }
+}
