@@ -24,12 +24,12 @@ internal static class RoutingCommand
     private const int ProcessPairs = 9;
 
     private static readonly Option<int> s_rounds = Declare.Number("--rounds", "The rounds of each row.", 35, 1, 1000);
-    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of each load.", 0.05, 60);
+    private static readonly Option<double> s_seconds = Declare.Positive("--seconds", "The time of a load.", 0.05, 60);
     private static readonly Option<int> s_warmUp =
         Declare.Number("--warm-up", "The rounds of each row before the first that counts.", 25, 0, 1000);
 
     private static readonly Option<double> s_roundTrip = DelayedNetwork.CreateOption();
-    private static readonly Option<string> s_only = Declare.Text("--only", "Measure the rows that contain this text.", "");
+    private static readonly Option<string> s_only = Declare.Text("--only", "Measure rows with this text.", "");
     private static readonly Option<bool> s_unrouted =
         Declare.Flag("--unrouted", "Instead, measure an endpoint that is not routed, with and without routing.");
 
@@ -55,8 +55,10 @@ internal static class RoutingCommand
         };
         command.SetInterruptibleAction(static (arguments, token) =>
         {
-            (arguments.GetValue(s_unrouted) ? CompareUnroutedAsync(arguments, token) : CompareHopsAsync(arguments, token))
-                .GetAwaiter().GetResult();
+            Task run = arguments.GetValue(s_unrouted)
+                ? CompareUnroutedAsync(arguments, token)
+                : CompareHopsAsync(arguments, token);
+            run.GetAwaiter().GetResult();
             return 0;
         });
         return command;
@@ -91,6 +93,7 @@ internal static class RoutingCommand
             Print(row, await MeasureAsync(row, hops, arguments.GetValue(s_rounds), arguments));
         }
 
+        await PrintCountsAsync(farm, ours);
         Console.WriteLine($"Heap per stalled download: {await MeasureStalledAsync(farm, token):N0} KB");
 
         async Task<HopClient> ConnectAsync(string prefix, string socketUrl)
@@ -160,10 +163,33 @@ internal static class RoutingCommand
         double Median(Func<double[], double> select) => rounds.Select(select).Median();
     }
 
+    /// <summary>Prints costs of both instances together that do not depend on the machine.</summary>
+    private static async Task PrintCountsAsync(SessionFarm farm, HopClient hop)
+    {
+        Console.WriteLine($"Frames per small GET: {await CountAsync("frames", 500, () => hop.GetAsync("name")):F2}");
+        Console.WriteLine($"Frames per small POST: {await CountAsync("frames", 500, hop.PostSmallAsync):F2}");
+        double allocated = await CountAsync("allocated", 2, () => hop.GetAsync("download"));
+        Console.WriteLine($"Bytes allocated per downloaded byte: {allocated / RoutingServer.LargeBytes:F2}");
+
+        async Task<double> CountAsync(string what, int requests, Func<Task> request)
+        {
+            double before = await SumAsync(farm, what);
+            for (int i = 0; i < requests; i++)
+            {
+                await request();
+            }
+
+            return (await SumAsync(farm, what) - before) / requests;
+        }
+    }
+
+    private static async Task<double> SumAsync(SessionFarm farm, string what) =>
+        await farm.QueryAsync(Holder, $"/{what}") + await farm.QueryAsync(Entry, $"/{what}");
+
     /// <returns>The KB that both instances together keep for a download whose client does not read.</returns>
     private static async Task<double> MeasureStalledAsync(SessionFarm farm, CancellationToken token)
     {
-        double before = await MeasureHeapsAsync();
+        double before = await SumAsync(farm, "heap");
         List<Socket> stalled = [];
         while (stalled.Count < StalledDownloads)
         {
@@ -175,11 +201,9 @@ internal static class RoutingCommand
         // The sockets' buffers fill first.
         await Task.Delay(TimeSpan.FromSeconds(4), token);
         await farm.VisitAsync(Entry, "/routed/name");
-        double during = await MeasureHeapsAsync();
+        double during = await SumAsync(farm, "heap");
         stalled.ForEach(static socket => socket.Dispose());
         return (during - before) / StalledDownloads / 1000;
-
-        async Task<double> MeasureHeapsAsync() => await farm.QueryAsync(Holder, $"/heap") + await farm.QueryAsync(Entry, $"/heap");
     }
 
     private sealed record Row(string Name, int Callers, Func<HopClient, int, Task> SendAsync, bool IsTransfer = false);

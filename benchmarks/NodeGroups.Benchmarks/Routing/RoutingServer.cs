@@ -69,19 +69,22 @@ internal static class RoutingServer
         application.MapHub<EchoHub>(HubPath);
         MapYarp(application);
         application.MapGet("/urls", () => string.Join(' ', application.Urls));
+        application.MapGet("/frames", static (INode node) => node.GetStatus().Totals.MessagesSent);
+        application.MapGet("/allocated", static () => GC.GetTotalAllocatedBytes());
         application.MapGet("/heap", static () => GC.GetTotalMemory(forceFullCollection: true));
         return application;
     }
 
-    [SuppressMessage("Security", "CA5359", Justification = "The target is on loopback, with a self-signed certificate.")]
+    [SuppressMessage("Security", "CA5359", Justification = "The target is on loopback, and self-signed.")]
     private static void MapYarp(WebApplication application)
     {
         ConcurrentDictionary<string, string> targets = [];
         SocketsHttpHandler handler = new() { UseProxy = false, UseCookies = false };
         handler.SslOptions.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
         HttpMessageInvoker client = new(handler);
+        IHttpForwarder yarp = application.Services.GetRequiredService<IHttpForwarder>();
         application.MapGet("/target", (string scheme, string address) => targets[scheme] = $"{scheme}://{address}");
-        application.Map("/yarp/{scheme}/{path}", async (HttpContext http, string scheme, string path, IHttpForwarder yarp) =>
+        application.Map("/yarp/{scheme}/{path}", async (HttpContext http, string scheme, string path) =>
         {
             http.Request.Path = $"/direct/{path}";
             await yarp.SendAsync(http, targets[scheme], client);
