@@ -54,8 +54,9 @@ internal sealed class KestrelPair : IAsyncDisposable
                     https.AllowAnyClientCertificate();
                 }));
             });
+            builder.Services.AddSingleton(TimeProvider.System);
             configure?.Invoke(builder.Services);
-            RoutedApp.AddServices(builder.Services.AddSingleton(TimeProvider.System));
+            RoutedApp.AddServices(builder.Services);
             builder.Services.AddNodeGroups(options => WebNode.Configure(options, network, name, seed));
             WebApplication web = builder.Build();
             build(web);

@@ -24,8 +24,8 @@ internal enum RequestTraits : byte
     AwaitsOutcome = 64,
 }
 
-/// <summary>Everything of a forwarded request but its body. The client's address, scheme and certificate are fields,
-/// and never headers that a client could send.</summary>
+/// <summary>Everything of a forwarded request but a large body. The client's address, scheme and certificate are
+/// fields, and never headers that a client could send.</summary>
 internal sealed class RequestHead
 {
     /// <summary>Reads a head that <see cref="Write"/> has written.</summary>
@@ -58,6 +58,7 @@ internal sealed class RequestHead
         byte[] certificate = reader.ReadBytes(reader.ReadInt32());
         ClientCertificate = certificate.Length > 0 ? X509CertificateLoader.LoadCertificate(certificate) : null;
         reader.ReadHeaders(TraceContext);
+        Body = reader.BaseStream.Position < bytes.Length ? reader.ReadBytes(reader.ReadInt32()) : null;
     }
 
     public RequestTraits Traits { get; }
@@ -76,6 +77,10 @@ internal sealed class RequestHead
 
     /// <summary>Gets the fields with which the entry's activity is propagated.</summary>
     public HeaderDictionary TraceContext { get; } = [];
+
+    /// <summary>Gets the whole body if it is small and had arrived; otherwise null. A holder of 0.1.3024 ignores it,
+    /// and requests the body.</summary>
+    public byte[]? Body { get; }
 
     public static RequestTraits FindTraits(HttpContext http, Arrival arrival)
     {
@@ -122,6 +127,12 @@ internal sealed class RequestHead
         DistributedContextPropagator.Current.Inject(
             Activity.Current, traceContext, static (fields, name, value) => ((HeaderDictionary)fields!)[name] = value);
         writer.WriteHeaders(traceContext);
+        if (PeekedBody.TryPeek(http, arrival) is { } body)
+        {
+            writer.Write(body.Length);
+            writer.Write(body);
+        }
+
         return writer.GetWritten();
     }
 

@@ -25,6 +25,8 @@ internal sealed class ForwardingChecks(Action<string> report, CancellationToken 
         await ExpectAsync("a small request", holder.Name, () => client.GetStringAsync("name", end));
         await ExpectAsync("an echo", true, async () =>
             (await (await PostAsync(large)).Content.ReadAsByteArrayAsync(end)).SequenceEqual(large));
+        await ExpectAsync("a small echo", "small", async () =>
+            await (await client.PostAsync("echo", new StringContent("small"), end)).Content.ReadAsStringAsync(end));
         await ExpectAsync("a large upload", HttpStatusCode.RequestEntityTooLarge, async () =>
             (await PostAsync(new byte[3_000_000])).StatusCode);
         await ExpectAsync("a failure", "an error", () => client.GetStringAsync("fail", end));
