@@ -105,7 +105,7 @@ internal sealed class MeasuredNode(NodeContext context, ReceivePump pump, ValueK
         BytesReceived = TransportCounters?.BytesReceived ?? 0,
         Connections = Connections ?? 0,
         ConnectionsDialled = TransportCounters?.ConnectionsDialled ?? 0,
-        MessagesHandled = Counters.MessagesReceived,
+        MessagesHandled = Counters.MessagesReceived + pump.ChannelBatches,
         MessagesSent = Counters.MessagesSent,
         MessagesDropped = Drops().Sum(drop => drop.Count),
         RumorsPublished = Counters.RumorsPublished,

@@ -16,7 +16,7 @@ internal sealed class HopSpeedTests
     {
         const int Requests = 500;
         TestHost[] hosts = await StartAsync(cluster);
-        long before = CountFrames();
+        (long sent, long handled) = (Count(totals => totals.MessagesSent), Count(totals => totals.MessagesHandled));
 
         TimeSpan taken = await cluster.MeasureAsync(async () =>
         {
@@ -27,9 +27,10 @@ internal sealed class HopSpeedTests
         });
 
         Assert.That(taken / Requests / (2 * s_latency), Is.LessThan(1.05));
-        Assert.That((double)(CountFrames() - before) / Requests, Is.LessThan(2.5));
+        Assert.That((Count(totals => totals.MessagesSent) - sent) / (double)Requests, Is.InRange(2, 2.5));
+        Assert.That((Count(totals => totals.MessagesHandled) - handled) / (double)Requests, Is.InRange(2, 2.5));
 
-        long CountFrames() => hosts.Sum(static host => host.Node.GetStatus().Totals.MessagesSent);
+        long Count(Func<NodeTotals, long> read) => hosts.Sum(host => read(host.Node.GetStatus().Totals));
     });
 
     /// <remarks>Stalled downloads keep all wide windows, which return when those end.</remarks>

@@ -61,8 +61,9 @@ internal sealed partial class ChannelOutbox
     /// <summary>Streams the batches that the window allows. Only the node's loop may call it.</summary>
     /// <param name="to">The member.</param>
     /// <param name="greeting">The link's greeting, which has the other fields.</param>
+    /// <param name="machine">Counts the batches.</param>
     /// <param name="effects">Copies the batches.</param>
-    public void Stream(in Peer to, ChannelRequest greeting, IEffects effects)
+    public void Stream(in Peer to, ChannelRequest greeting, NodeMachine machine, IEffects effects)
     {
         lock (_lock)
         {
@@ -70,9 +71,9 @@ internal sealed partial class ChannelOutbox
             while (Streamed.CanSend)
             {
                 _pollTimer ??= time.CreateTimer(OnPollTimer, null, ChannelLimits.PollDelay, Timeout.InfiniteTimeSpan);
-                ulong sequence = Streamed.Next;
-                ReadOnlyMemory<byte> body = Streamed.Take();
-                effects.Send(to, new ChannelBatch(greeting.Channel, greeting.SenderToken, _receiverToken, sequence, body));
+                ChannelBatch batch =
+                    new(greeting.Channel, greeting.SenderToken, _receiverToken, Streamed.Next, Streamed.Take());
+                machine.Send(to, batch, effects);
             }
 
             WakeUpLater();
