@@ -5,7 +5,7 @@ namespace Launching;
 /// <summary>A load balancer without sticky sessions. The samples LongJob and Rooms use it, too.</summary>
 internal static class Proxy
 {
-    /// <summary>Starts the instances, and sends each request to the next one.</summary>
+    /// <summary>Starts the instances, and sends each request to the next one that accepts it.</summary>
     public static async Task RunAsync(Launcher launcher, string[] args)
     {
         WebApplicationBuilder builder = Launcher.CreateFront(args);
@@ -16,13 +16,24 @@ internal static class Proxy
         proxy.Map("/{**path}", async (HttpContext http, IHttpForwarder forwarder) =>
         {
             string[] urls = [.. launcher.Instances.Select(instance => instance.Url).OfType<string>()];
-            if (urls.Length == 0)
+            uint first = Interlocked.Increment(ref turn);
+            for (int i = 0; i < urls.Length; i++)
             {
-                http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-                return;
+                string url = urls[(first + i) % urls.Length];
+                await forwarder.SendAsync(http, url, client, ForwarderRequestConfig.Empty, new KeepHost());
+
+                // An instance that is shutting down refuses connections, so the request has not run.
+                Exception? failure = http.GetForwarderErrorFeature()?.Exception;
+                if (failure is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
+                {
+                    return;
+                }
+
+                http.Features.Set<IForwarderErrorFeature>(null);
+                http.Response.Clear();
             }
 
-            await forwarder.SendAsync(http, urls[Interlocked.Increment(ref turn) % urls.Length], client, ForwarderRequestConfig.Empty, new KeepHost());
+            http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
         });
         await launcher.RunAsync(proxy);
     }
