@@ -24,9 +24,9 @@ builder.Services.AddNodeGroupsRouting();
 WebApplication app = builder.Build();
 app.MapGet("/", () => Results.File(Path.Combine(AppContext.BaseDirectory, "page.html"), "text/html"));
 
-// All requests for one job run on the same instance, so a dictionary is enough.
+// All requests for one job run on the same instance, so a dictionary is enough. The kept key finds its result.
 ConcurrentDictionary<int, Job> jobs = new();
-RouteGroupBuilder job = app.MapGroup("/jobs/{id:int}").RouteToHolder("jobs/{id}");
+RouteGroupBuilder job = app.MapGroup("/jobs/{id:int}").RouteToHolder("jobs/{id}", keepKey: true);
 job.MapPost("", StartAsync);
 job.MapGet("/events", (int id, INode node, CancellationToken gone) => Results.ServerSentEvents(FollowAsync(id, node, gone)));
 job.MapDelete("", (int id) => jobs.GetValueOrDefault(id)?.Cancellation.Cancel());
@@ -39,12 +39,12 @@ async Task<IResult> StartAsync(int id, IHolders holders)
         return Results.Conflict();
     }
 
-    _ = RunAsync(id, jobs[id] = new Job(CancellationTokenSource.CreateLinkedTokenSource(hold.Lost)), hold);
+    _ = RunAsync(jobs[id] = new Job(CancellationTokenSource.CreateLinkedTokenSource(hold.Lost)), hold);
     return Results.Accepted();
 }
 
-// The hold keeps the job's requests here. A shutdown waits for it, up to 30 seconds by default.
-async Task RunAsync(int id, Job running, IKeyHold hold)
+// A shutdown waits for the hold, up to 30 seconds by default.
+static async Task RunAsync(Job running, IKeyHold hold)
 {
     using (hold)
     {
@@ -54,20 +54,21 @@ async Task RunAsync(int id, Job running, IKeyHold hold)
             running.Percent++;
         }
 
-        jobs.TryRemove(KeyValuePair.Create(id, running));
         running.State = running.Percent == 100 ? "finished" : "cancelled";
     }
 }
 
+// The stream also shows a job that another window starts. At a shutdown, it ends with the job.
 async IAsyncEnumerable<Progress> FollowAsync(int id, INode node, [EnumeratorCancellation] CancellationToken gone)
 {
-    Job? followed = jobs.GetValueOrDefault(id);
-    for (; followed?.State == "running"; await Task.Delay(200, gone))
+    Progress progress;
+    do
     {
-        yield return new Progress("running", followed.Percent, node.Name);
+        Job? followed = jobs.GetValueOrDefault(id);
+        yield return progress = new Progress(followed?.State ?? "not running", followed?.Percent ?? 0, node.Name);
+        await Task.Delay(200, gone);
     }
-
-    yield return new Progress(followed?.State ?? "not running", followed?.Percent ?? 0, node.Name);
+    while (progress.State == "running" || !app.Lifetime.ApplicationStopping.IsCancellationRequested);
 }
 
 internal sealed record Job(CancellationTokenSource Cancellation)

@@ -30,6 +30,11 @@ internal sealed class LaunchedSample : IDisposable
 
     public Task KillAsync(int instance) => EnterAsync(instance, "was killed");
 
+    /// <summary>Sends SIGTERM to an instance that has not been replaced.</summary>
+    public void Terminate(int instance) => ProcessSignals.Terminate(int.Parse(
+        _launcher.Lines.First(line => line.StartsWith($"web-{instance} runs", StringComparison.Ordinal)).Split(' ')[^1],
+        CultureInfo.InvariantCulture));
+
     public Task RestartAsync(int instance) => EnterAsync(instance, "runs as process");
 
     public async Task ReplaceAllAsync()

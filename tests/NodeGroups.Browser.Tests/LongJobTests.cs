@@ -29,4 +29,60 @@ public sealed class LongJobTests : BrowserFixture
             await Expect(other.GetByRole(AriaRole.Status)).ToHaveTextAsync("The job is cancelled.");
         }
     }
+
+    [Test]
+    public async Task Every_window_should_show_the_state_of_the_job_and_of_its_connection()
+    {
+        using LaunchedSample sample = new("LongJob");
+        Uri site = await sample.ReadAddressAsync();
+        (IPage starter, IPage other) = (await OpenAsync(site, "/"), await OpenAsync(site, "/"));
+        ILocator state = other.GetByRole(AriaRole.Status);
+        await Expect(state).ToHaveTextAsync("The job is not running.");
+        Assert.That(await other.EvaluateAsync<string>("document.characterSet"), Is.EqualTo("UTF-8"));
+
+        await StartAsync(starter, state);
+        await starter.GetByText("Cancel").DblClickAsync();
+        await Expect(state).ToHaveTextAsync("The job is cancelled.");
+        await starter.CloseAsync();
+        await other.ReloadAsync();
+        await Expect(state).ToHaveTextAsync("The job is cancelled.");
+
+        int holder = await StartAsync(other, state);
+        await sample.KillAsync(holder);
+        await Expect(state).ToHaveTextAsync(new Regex(@"^The job was lost at \d+ %\.$"));
+
+        foreach (int instance in Enumerable.Range(1, 3).Where(instance => instance != holder))
+        {
+            await sample.KillAsync(instance);
+        }
+
+        await Expect(state).ToHaveTextAsync("The connection is lost. Trying again…");
+        await other.GetByText("Start").ClickAsync();
+        await Expect(other.GetByRole(AriaRole.Alert)).ToHaveTextAsync("The job could not be started. Try again.");
+    }
+
+    [Test]
+    public async Task Page_should_load_while_the_instance_of_the_job_shuts_down()
+    {
+        using LaunchedSample sample = new("LongJob");
+        IPage page = await OpenAsync(await sample.ReadAddressAsync(), "/");
+        ILocator state = page.GetByRole(AriaRole.Status);
+        int holder = await StartAsync(page, state);
+
+        sample.Terminate(holder);
+
+        for (int load = 0; load < 9; load++)
+        {
+            Assert.That((await page.ReloadAsync())!.Status, Is.EqualTo(200));
+            await Expect(state).ToContainTextAsync("The job is");
+        }
+    }
+
+    /// <returns>The number of the instance that runs the job.</returns>
+    private static async Task<int> StartAsync(IPage page, ILocator state)
+    {
+        await page.GetByRole(AriaRole.Button, new() { Name = "Start" }).ClickAsync();
+        await Expect(state).ToContainTextAsync("is running on");
+        return (await state.InnerTextAsync())[^2] - '0';
+    }
 }
