@@ -14,7 +14,8 @@ internal static class ShopEndpoints
 {
     private const string Basket = "basket";
     private const string OrderId = "order-id";
-    private const string Confirmation = "confirmation";
+    private const string Notice = "notice";
+    private const string Ended = "Your session has ended, and nothing was ordered.";
     private const string Orders = "orders";
 
     public static void Map(WebApplication shop)
@@ -22,7 +23,7 @@ internal static class ShopEndpoints
         shop.MapGet("/", ShowAsync);
         shop.MapGet("/orders", (ShopContext database) => database.Orders.CountAsync()).CacheOutput(page => page.Tag(Orders));
         shop.MapPost("/sign-in", SignInAsync);
-        shop.MapPost("/basket", AddAsync);
+        shop.MapPost("/basket", AddAsync).RequireAuthorization();
         shop.MapPost("/order", OrderAsync).RequireAuthorization();
     }
 
@@ -31,8 +32,11 @@ internal static class ShopEndpoints
     {
         await http.Session.LoadAsync();
         int orders = await cache.GetOrCreateAsync(Orders, async token => await database.Orders.CountAsync(token), tags: [Orders]);
-        return ShopPage.Render(
-            http, http.Session.GetString(Basket), http.Session.GetString(Confirmation), orders, options.CurrentValue.FreeShipping);
+
+        // A form whose sign-in has ended is redirected here.
+        string? notice = http.Request.Query.ContainsKey("ReturnUrl") ? Ended : http.Session.GetString(Notice);
+        (string? basket, string? orderId) = (http.Session.GetString(Basket), http.Session.GetString(OrderId));
+        return ShopPage.Render(http, basket, orderId, notice, orders, options.CurrentValue.FreeShipping);
     }
 
     /// <summary>Believes any name. A real shop checks a password here.</summary>
@@ -52,11 +56,13 @@ internal static class ShopEndpoints
         await http.Session.LoadAsync();
         http.Session.SetString(Basket, http.Session.GetString(Basket) is { } items ? $"{items}, {item}" : item);
         http.Session.SetString(OrderId, Guid.NewGuid().ToString());
+        http.Session.Remove(Notice);
         return Results.Redirect("/");
     }
 
     private static async Task<IResult> OrderAsync(
         HttpContext http,
+        [FromForm] Guid id,
         [FromForm] string address,
         ShopContext database,
         HybridCache cache,
@@ -65,13 +71,20 @@ internal static class ShopEndpoints
         TimeProvider clock)
     {
         await http.Session.LoadAsync();
-        if (http.Session.GetString(Basket) is not { } basket)
+
+        // Each change of the basket has a new ID, so a form orders only what its page has shown.
+        string? basket = http.Session.GetString(Basket);
+        if (basket is null || http.Session.GetString(OrderId) != id.ToString())
         {
+            bool hasEnded = http.Session.GetString(OrderId) is null;
+            string refusal = hasEnded ? Ended : "Your basket has changed, so nothing was ordered.";
+            Order? stored = await database.Orders.FindAsync(id);
+            http.Session.SetString(Notice, stored is null ? refusal : Thank(stored));
             return Results.Redirect("/");
         }
 
         DateOnly today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
-        Order order = new(Guid.Parse(http.Session.GetString(OrderId)!), today, http.User.Identity!.Name!, basket, address);
+        Order order = new(id, today, http.User.Identity!.Name!, basket, address);
         database.Orders.Add(order);
         try
         {
@@ -83,10 +96,12 @@ internal static class ShopEndpoints
         }
 
         http.Session.Remove(Basket);
-        http.Session.SetString(Confirmation, $"Thank you. You have ordered {basket}.");
+        http.Session.SetString(Notice, Thank(order));
         await cache.RemoveByTagAsync(Orders);
         await pages.EvictByTagAsync(Orders, CancellationToken.None);
         await hub.Clients.All.SendAsync("Ordered", $"{order.Customer} has ordered {order.Basket}.");
         return Results.Redirect("/");
     }
+
+    private static string Thank(Order order) => $"Thank you. You have ordered {order.Basket}.";
 }

@@ -25,7 +25,8 @@ internal static class ShopPage
         listen();
         """;
 
-    public static IResult Render(HttpContext http, string? basket, string? confirmation, int orders, bool hasFreeShipping)
+    public static IResult Render(
+        HttpContext http, string? basket, string? orderId, string? notice, int orders, bool hasFreeShipping)
     {
         INode node = http.RequestServices.GetRequiredService<INode>();
         AntiforgeryTokenSet tokens = http.RequestServices.GetRequiredService<IAntiforgery>().GetAndStoreTokens(http);
@@ -33,7 +34,7 @@ internal static class ShopPage
             ? $"""
                 <p>Signed in as {HtmlEncode(name)}. Basket: {HtmlEncode(basket ?? "empty")}</p>
                 {Form("/basket", "Item", "Add")}
-                {(basket is null ? $"<p>{HtmlEncode(confirmation)}</p>" : Form("/order", "Address", "Order"))}
+                {(basket is null ? "" : Form("/order", "Address", "Order"))}
                 """
             : Form("/sign-in", "Name", "Sign in");
         return Results.Content(
@@ -43,8 +44,10 @@ internal static class ShopPage
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <meta name="color-scheme" content="light dark">
             <title>Shop</title>
-            <body style="font: 1.1rem system-ui; max-width: 36rem; margin: 3rem auto; padding: 0 1rem">
+            <body style="font: 1.1rem system-ui; max-width: 36rem; margin: 3rem auto; padding: 0 1rem;
+              overflow-wrap: anywhere">
             <h1>Shop</h1>
+            <p><strong>{HtmlEncode(notice)}</strong></p>
             {forms}
             <p>Orders so far: {orders}. {(hasFreeShipping ? "Shipping is free." : "")}</p>
             <p id="news" role="status"></p>
@@ -56,6 +59,7 @@ internal static class ShopPage
         string Form(string action, string field, string button) => $"""
             <form method="post" action="{action}">
               <input type="hidden" name="{tokens.FormFieldName}" value="{tokens.RequestToken}">
+              <input type="hidden" name="id" value="{orderId}">
               <p><label>{field} <input name="{field}" required pattern=".*\S.*"></label> <button>{button}</button></p>
             </form>
             """;

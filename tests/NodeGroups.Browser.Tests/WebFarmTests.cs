@@ -20,6 +20,10 @@ public sealed class WebFarmTests : BrowserFixture
         await sample.KillAsync(2);
 
         await OrderAsync(ada, site);
+
+        await ada.SetViewportSizeAsync(390, 800);
+        await SendAsync(ada, "Item", new string('x', 100), "Basket: xxx");
+        Assert.That(await ada.EvaluateAsync<int>("document.documentElement.scrollWidth"), Is.AtMost(390));
     }
 
     [Test]

@@ -53,6 +53,37 @@ internal sealed class ShopTests
     });
 
     [Test]
+    public Task Order_should_have_only_what_its_page_has_shown() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        using SqliteConnection database = await StartShopsAsync(cluster);
+        VirtualBrowser ada = await FillBasketAsync(cluster);
+        string outdated = await ada.OpenAsync("/");
+        await ada.SubmitAsync("/basket", "item", "piano");
+
+        Assert.That(
+            await ada.SubmitAsync("/order", "address", "A", outdated),
+            Does.Contain("Your basket has changed, so nothing was ordered.").And.Contain("Orders so far: 0."));
+        Assert.That(await ada.SubmitAsync("/order", "address", "A"), Does.Contain("have ordered tea, milk, piano."));
+        Assert.That(
+            await ada.SubmitAsync("/order", "address", "A", outdated),
+            Does.Contain("Your basket has changed").And.Not.Contain("Thank you").And.Contain("Orders so far: 1."));
+    });
+
+    [Test]
+    public Task Form_should_say_that_its_session_has_ended([Values("/order", "/basket")] string form) =>
+        TestCluster.RunAsync(1, form, static async (cluster, form) =>
+        {
+            using SqliteConnection database = await StartShopsAsync(cluster);
+            VirtualBrowser ada = await FillBasketAsync(cluster);
+            Array.ForEach([.. cluster.Hosts], cluster.Kill);
+            await Task.WhenAll(cluster.Hosts.Select(cluster.RestartAsync));
+
+            Assert.That(
+                await ada.SubmitAsync(form, form == "/order" ? "address" : "item", "A"),
+                Does.Contain("Your session has ended, and nothing was ordered.").And.Contain("Orders so far: 0."));
+        });
+
+    [Test]
     public Task Caches_and_flag_should_change_on_all_instances_and_an_idle_basket_should_expire() =>
         TestCluster.RunAsync(1, static async cluster =>
         {

@@ -18,11 +18,14 @@ internal sealed class VirtualBrowser(TestCluster cluster)
 
     public Task<string> OpenAsync(string path) => SendAsync(HttpMethod.Get, path, content: null);
 
-    /// <summary>Sends a form of the page that is open.</summary>
-    public Task<string> SubmitAsync(string path, string field, string text) => SendAsync(
-        HttpMethod.Post,
-        path,
-        new FormUrlEncodedContent([new(field, text), new("__RequestVerificationToken", _page.Split("value=\"")[1].Split('"')[0])]));
+    /// <summary>Sends a form of the page that is open, or of an earlier page.</summary>
+    public Task<string> SubmitAsync(string path, string field, string text, string? page = null)
+    {
+        IEnumerable<KeyValuePair<string, string>> hidden = (page ?? _page).Split("type=\"hidden\"").Skip(1)
+            .Select(static input => input.Split('"')).Select(static parts => KeyValuePair.Create(parts[1], parts[3]))
+            .Distinct();
+        return SendAsync(HttpMethod.Post, path, new FormUrlEncodedContent([new(field, text), .. hidden]));
+    }
 
     private async Task<string> SendAsync(HttpMethod method, string path, HttpContent? content)
     {
