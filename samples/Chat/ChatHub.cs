@@ -32,7 +32,7 @@ internal sealed class ChatHub(IHubPresence<ChatHub> presence, INode node) : Hub<
         await Clients.Group(room).OnlineChanged();
     }
 
-    public Task Say(string text) => text is { Length: > 0 and <= TextLimit }
+    public Task Say(string text) => !string.IsNullOrWhiteSpace(text) && text.Length <= TextLimit
         ? Clients.Group(JoinedRoom).Said(new Line(JoinedRoom, Context.UserIdentifier!, node.Name, text))
         : throw new HubException($"A message has 1 to {TextLimit} characters.");
 

@@ -55,6 +55,38 @@ public sealed class ChatTests : BrowserFixture
         Assert.That(await sample.KillLauncherAsync(), Does.Not.Contain("fail:").And.Not.Contain("Unhandled"));
     }
 
+    [Test]
+    public async Task Message_should_reach_only_its_own_room_and_stay_in_sight()
+    {
+        using LaunchedSample sample = new("Chat");
+        IPage ada = await OpenAsync(await sample.ReadAddressAsync(), "/?name=Ada&instance=web-1");
+        await ada.SetViewportSizeAsync(360, 640);
+        await ExpectOnlineAsync([ada], "Ada on web-1");
+        string tall = new('W', 500);
+
+        await ada.GetByLabel("Message").FillAsync("   ");
+        await ClickAsync(ada, "Send");
+        await SayAsync(ada, tall, ada);
+        await SayAsync(ada, "Later.", ada);
+
+        await Expect(ada.Locator("#lines p")).ToHaveTextAsync([tall, "Later."]);
+        await Expect(ada.GetByText("Later.")).ToBeInViewportAsync();
+
+        for (int instance = 1; instance <= 3; instance++)
+        {
+            await sample.KillAsync(instance);
+        }
+
+        await Expect(ada.Locator("#status")).ToContainTextAsync("No instance answers");
+        await ada.GetByLabel("Message").FillAsync("For the first room.");
+        await ClickAsync(ada, "Send");
+        await ClickAsync(ada, "support");
+        await sample.RestartAsync(1);
+
+        await Expect(ada.Locator("#lines p")).ToHaveTextAsync(["Your message for #general was not sent."]);
+        await Expect(ada.GetByLabel("Message")).ToHaveValueAsync("For the first room.");
+    }
+
     private static Task ClickAsync(IPage page, string button) =>
         page.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync();
 

@@ -29,11 +29,20 @@ for (const button of $("rooms").children) {
 
 $("say").onsubmit = async event => {
   event.preventDefault();
-  const text = $("text").value;
+  const [text, writtenIn] = [$("text").value.trim(), room];
   $("text").value = "";
+  if (!text) {
+    return;
+  }
+
   try {
     // After a change of the name, the page is connecting again.
-    await (await connected.promise).invoke("Say", text);
+    const connection = await connected.promise;
+    if (room !== writtenIn) {
+      throw new Error(`Your message for #${writtenIn} was not sent.`);
+    }
+
+    await connection.invoke("Say", text);
   } catch (error) {
     $("text").value = `${$("text").value} ${text}`.trim();
     showError(error);
@@ -159,7 +168,7 @@ function append(line) {
   }
 
   if (isAtEnd) {
-    line.scrollIntoView();
+    $("lines").scrollTop = $("lines").scrollHeight;
   }
 }
 
