@@ -36,6 +36,67 @@ public sealed class ClusterPageTests : BrowserFixture
     }
 
     [Test]
+    public async Task Failure_should_be_listed_before_the_join_of_its_successor()
+    {
+        (NodeAddress first, NodeAddress second) = (new("10.0.0.2", 7400), new("10.0.0.2", 7401));
+        await using WebNode web = await StartFakeAsync(ReportingNode.Report(2, "web") with
+        {
+            Changes =
+            [
+                new(4, MemberChangeKind.Failed, new NodeId(1, 1), "worker", first, TimeSpan.FromSeconds(30), ""),
+                new(3, MemberChangeKind.Joined, new NodeId(1, 3), "other", default, TimeSpan.FromSeconds(30.1), ""),
+                new(2, MemberChangeKind.Joined, new NodeId(1, 2), "worker", second, TimeSpan.FromSeconds(30.3), ""),
+                new(1, MemberChangeKind.Joined, new NodeId(1, 1), "worker", first, TimeSpan.FromSeconds(31), ""),
+            ],
+        });
+
+        IPage page = await OpenAsync(web);
+
+        await Expect(page.Locator("#changes li > :last-child"))
+            .ToHaveTextAsync(["other joined", "worker joined", "worker failed", "worker joined"]);
+    }
+
+    [Test]
+    public async Task Row_of_a_failed_node_should_show_only_the_reason_and_end_its_requests()
+    {
+        InMemoryNetwork network = new();
+        await using WebNode web = await WebNode.StartAsync(network);
+        Node worker = await StartWorkerAsync(network, web);
+        IPage page = await OpenAsync(web);
+        await page.GetByRole(AriaRole.Button, new() { Name = "worker" }).ClickAsync();
+
+        worker.Abort();
+        await Expect(page.Locator("#members dd").First).ToHaveTextAsync("This node is not in the cluster any more.");
+        await using Node successor = await StartWorkerAsync(network, web);
+        await Expect(page.Locator("#sentence")).ToHaveTextAsync("Both nodes are up");
+
+        List<string> requests = [];
+        page.Request += (_, request) => requests.Add(request.Url);
+        await page.WaitForRequestAsync(static request => request.Url.Contains("/state?node="));
+        await page.WaitForRequestAsync(static request => request.Url.Contains("/state?node="));
+        Assert.That(requests, Has.None.Contains("/member"));
+    }
+
+    [Test]
+    public async Task Bar_of_an_outdated_page_should_not_hide_the_focus()
+    {
+        await using WebNode web = await StartFakeAsync(ReportingNode.Report(12, "node"));
+        IPage page = await OpenAsync(web);
+        await page.SetViewportSizeAsync(320, 568);
+        await Expect(page.Locator("#members tr")).ToHaveCountAsync(12);
+        await web.StopAsync();
+        await Expect(page.GetByText("Outdated")).ToBeVisibleAsync();
+
+        for (int button = 0; button < 13; button++)
+        {
+            await page.Keyboard.PressAsync("Tab");
+            Assert.That(await page.EvaluateAsync<double>(
+                "outdated.getBoundingClientRect().top - document.activeElement.getBoundingClientRect().bottom"),
+                Is.AtLeast(0));
+        }
+    }
+
+    [Test]
     public async Task Open_row_of_a_node_that_does_not_answer_should_not_hold_up_the_news()
     {
         InMemoryNetwork network = new();

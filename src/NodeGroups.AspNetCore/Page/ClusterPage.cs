@@ -96,6 +96,9 @@ internal sealed class ClusterPage(IServiceProvider services)
     private static Task RefuseAsync(HttpContext http, int status, string reason)
     {
         http.Response.StatusCode = status;
+
+        // The page shows such a reason alone, but a proxy's text together with the status.
+        http.Response.Headers[TestHeader] = "reason";
         http.Response.ContentType = "text/plain; charset=utf-8";
         return http.Response.WriteAsync(reason, http.RequestAborted);
     }
