@@ -1,3 +1,6 @@
+using System.Net.Http.Json;
+using System.Net.Sockets;
+using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -65,17 +68,28 @@ public sealed class LongJobTests : BrowserFixture
     public async Task Page_should_load_while_the_instance_of_the_job_shuts_down()
     {
         using LaunchedSample sample = new("LongJob");
-        IPage page = await OpenAsync(await sample.ReadAddressAsync(), "/");
+        using HttpClient client = new() { BaseAddress = await sample.ReadAddressAsync() };
+        IPage page = await OpenAsync(client.BaseAddress, "/");
         ILocator state = page.GetByRole(AriaRole.Status);
         int holder = await StartAsync(page, state);
+        JsonElement[] instances = (await client.GetFromJsonAsync<JsonElement[]>("/instances"))!;
+        using TcpClient idle = new();
+        Uri url = new(instances[holder - 1].GetProperty("url").GetString()!);
+        await idle.ConnectAsync(url.Host, url.Port);
+        await idle.GetStream().WriteAsync("GET / HTTP/1.1\r\nHost: a\r\n\r\n"u8.ToArray());
+        await idle.GetStream().ReadExactlyAsync(new byte[1]);
 
+        // Kestrel closes an idle connection after it has stopped listening.
         sample.Terminate(holder);
+        await idle.GetStream().CopyToAsync(Stream.Null);
 
-        for (int load = 0; load < 9; load++)
+        for (int load = 0; load < 2 * instances.Length; load++)
         {
-            Assert.That((await page.ReloadAsync())!.Status, Is.EqualTo(200));
-            await Expect(state).ToContainTextAsync("The job is");
+            Assert.That(await client.GetStringAsync("/"), Does.Contain("A long job"));
         }
+
+        await page.ReloadAsync();
+        await Expect(state).ToContainTextAsync("The job is");
     }
 
     /// <returns>The number of the instance that runs the job.</returns>
