@@ -7,7 +7,8 @@ namespace NodeGroups.Caching;
 /// <remarks>
 /// The membership view may be incomplete, so the cache also waits for instances that peers name in their responses.
 /// </remarks>
-internal sealed class CacheRecovery
+/// <param name="hasSavedEntries">Whether this instance has read saved entries from the seeds folder.</param>
+internal sealed class CacheRecovery(bool hasSavedEntries)
 {
     /// <summary>Each instance is awaited only once, or an instance that only others can reach would be awaited
     /// forever.</summary>
@@ -86,9 +87,11 @@ internal sealed class CacheRecovery
 
     /// <summary>Extends the search at startup, because the member may be a new instance that is about to send its first
     /// pull.</summary>
+    /// <remarks>An instance with saved entries holds the folder lock, for which such a member is waiting. The seal has
+    /// shown that no instance has started since the save, so there is no write that it could miss.</remarks>
     public void OnMemberWithoutCache(TimeSpan now)
     {
-        if (_search == Search.Alone && !HasStarted)
+        if (_search == Search.Alone && !HasStarted && !hasSavedEntries)
         {
             _searchEnd = now + CacheLimits.TickInterval;
         }

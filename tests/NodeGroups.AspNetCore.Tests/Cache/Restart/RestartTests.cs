@@ -34,6 +34,25 @@ internal sealed class RestartTests
     });
 
     [Test]
+    public Task Instance_with_saved_entries_should_not_wait_for_members_that_wait_for_its_lock(
+        [Values(2, 5)] int count, [Values] bool isDefault) =>
+        TestCluster.RunAsync(1, (count, isDefault), static async (cluster, given) =>
+        {
+            RestartFarm farm = new(cluster);
+            farm.KeepOnDiskFor = given.isDefault ? null : farm.KeepOnDiskFor;
+            await cluster.StopAsync(await farm.StartWithEntriesAsync());
+
+            // On a slow disk, the others are members before the first instance has read the entries.
+            farm.Faults = share => share.Delay = () => cluster.DelayAsync(Seconds(0.002));
+            Task<TestHost>[] starts = [.. Enumerable.Range(0, given.count).Select(_ => farm.StartAsync())];
+            TimeSpan time = await cluster.MeasureAsync(() => Task.WhenAny(starts));
+
+            Assert.That(time, Is.LessThan(Seconds(0.1)));
+            await Task.WhenAll(starts);
+            await ExpectAsync(cluster, "tea", Basket);
+        });
+
+    [Test]
     public Task Option_should_work_with_the_seeds_of_a_test_cluster() => TestCluster.RunAsync(1, static async cluster =>
     {
         IDataProtectionProvider keys = new EphemeralDataProtectionProvider();
