@@ -52,6 +52,9 @@ internal sealed class SeedsFolderStore : IValueStore
 
     public int Unstored => _own.Unstored;
 
+    /// <summary>Gets whether startup has found values, and has read every folder of the cluster.</summary>
+    public bool HasLoadedAllValues { get; private set; }
+
     /// <summary>Gets or sets the function that returns the members of the cluster.</summary>
     public Func<IEnumerable<NodeId>> FindMembers { get; set; } = static () => [];
 
@@ -66,6 +69,8 @@ internal sealed class SeedsFolderStore : IValueStore
                 .WaitAsync(options.JoinTimeout, options.TimeProvider, cancellationToken).ConfigureAwait(false);
             await disk.RunAsync(() => store.ReadOthers(isSkipped: static _ => true))
                 .WaitAsync(cancellationToken).ConfigureAwait(false);
+            store.HasLoadedAllValues =
+                store._folders.HasReadAll && store._left.Values.Any(static group => group.Entries.Count > 0);
             store._own = await store.OpenAsync(self, logger).ConfigureAwait(false);
             return store;
         }

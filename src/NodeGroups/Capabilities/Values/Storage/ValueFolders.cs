@@ -26,6 +26,10 @@ internal sealed class ValueFolders(ISharedDisk disk, string parent, string clust
     private readonly Dictionary<NodeId, FolderVersion> _read = [];
     private readonly HashSet<NodeId> _withValues = [];
     private readonly HashSet<NodeId> _notUnderstood = [];
+    private bool _hasSkipped;
+
+    /// <summary>Gets whether no folder has been skipped for its lock, or was unreadable.</summary>
+    public bool HasReadAll => !_hasSkipped && _notUnderstood.Count == 0;
 
     public string PathOf(NodeId id) => Path.Combine(parent, Prefix + id);
 
@@ -115,8 +119,14 @@ internal sealed class ValueFolders(ISharedDisk disk, string parent, string clust
     {
         try
         {
-            FolderVersion? version = isSkipped(id) && disk.IsLocked(LockOf(id)) ? null : FindVersion(id);
-            if (version is null || version == _read.GetValueOrDefault(id))
+            if (isSkipped(id) && disk.IsLocked(LockOf(id)))
+            {
+                _hasSkipped = true;
+                return false;
+            }
+
+            FolderVersion version = FindVersion(id);
+            if (version == _read.GetValueOrDefault(id))
             {
                 return false;
             }
