@@ -15,9 +15,8 @@ services:
       replicas: 3
     environment:
       NodeGroups__Listen: 0.0.0.0:7400
-      NodeGroups__Seeds: web:7400 # the name has the addresses of all three
       NodeGroups__MinimumMembers: 2
-      NodeGroups__SeedsFolder: /var/lib/orders-shared/seeds # sessions wait here while all three are stopped
+      NodeGroups__SeedsFolder: /var/lib/orders-shared/seeds # instances find each other here, and save sessions
       NodeGroups__DataFolder: /var/lib/orders # shared values survive a restart of all three
       NodeGroups__Security__KeyFile: /run/secrets/nodegroups
       KeyRingFolder: /var/lib/orders-shared/keys

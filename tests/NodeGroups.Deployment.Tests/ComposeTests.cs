@@ -31,7 +31,7 @@ public sealed class ComposeTests
     }
 
     [Test]
-    public async Task Nodes_should_find_each_other_by_the_name_of_their_service()
+    public async Task Nodes_should_find_each_other_by_the_seeds_folder_alone()
     {
         NodeOptions options = await Sample.ReadOptionsAsync(
             from variable in s_service["environment"]!.AsObject()
@@ -40,7 +40,8 @@ public sealed class ComposeTests
 
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(options.Seeds, Is.EqualTo(new[] { new NodeAddress("web", options.Listen.Port) }));
+            Assert.That(options.SeedsFolder, Is.Not.Null);
+            Assert.That(options.Seeds, Is.Empty, "Each restart of all would wait for these seed nodes.");
             Assert.That(options.MinimumMembers, Is.GreaterThan((int)s_service["deploy"]!["replicas"]! / 2));
         }
     }
