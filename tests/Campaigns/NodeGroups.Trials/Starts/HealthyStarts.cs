@@ -105,22 +105,20 @@ internal static class HealthyStarts
         await site.RestartAsync(Fixed(site.Plain));
     }
 
-    /// <summary>Upgrades a cluster without a key, and rolls it back. It then upgrades one member again, so that the
-    /// cluster ends with both versions.</summary>
+    /// <summary>Upgrades a cluster of the newest release, and rolls it back. It then upgrades one member again, so that
+    /// the cluster ends with both versions.</summary>
     private static async Task UpgradeAsync(StartSite site, InstanceSettings settings)
     {
         // Alone, the first seed node would wait five seconds for the second.
-        await site.JoinAsync(InTwoContainers(Released(settings)));
+        await site.JoinAsync(InTwoContainers(Released(settings with { Key = s_oldKey })));
         await site.RollAsync(Upgraded);
         await site.RollAsync(Released);
         JobInstance first = site.Members[0];
         await site.EndAsync(isKill: false, first);
         await site.RestartAsync(Upgraded(first.Settings));
 
-        InstanceSettings Released(InstanceSettings one) =>
-            one with { Program = site.Release, AllowsInsecurePeers = false };
+        InstanceSettings Released(InstanceSettings one) => one with { Program = site.Release };
 
-        InstanceSettings Upgraded(InstanceSettings one) =>
-            one with { Program = settings.Program, AllowsInsecurePeers = true };
+        InstanceSettings Upgraded(InstanceSettings one) => one with { Program = settings.Program };
     }
 }
