@@ -199,7 +199,7 @@ internal sealed class SickCacheTests
         });
 
     [Test]
-    public Task Instance_behind_a_thin_link_should_hold_up_no_other([Values(1000, 1500)] int upload) => TestCluster.RunAsync(1, upload, static async (cluster, limit) =>
+    public Task Instance_behind_a_thin_link_should_hold_up_no_other([Values(1000, 1200)] int upload) => TestCluster.RunAsync(1, upload, static async (cluster, limit) =>
     {
         TestHost[] hosts = await StartManyAsync(cluster, 4);
         await cluster.DelayAsync(Seconds(5));
