@@ -421,7 +421,9 @@ internal sealed class LeaseTests
 
         _b.Pull(_a);
         Assert.That(follower.Has(_a.Copy.Log.End, stop), Is.True);
-        Assert.That(follower.Has(_a.Copy.Log.End + 1, stop), Is.False);
+
+        _a.Set(Key, "entry");
+        Assert.That(follower.Has(_a.Copy.Log.End, stop), Is.False);
     }
 
     [Test]

@@ -14,6 +14,13 @@ internal sealed class PeerLogCursor(CacheCopy copy)
     private bool _isComparisonDue;
     private bool _isStarting;
 
+    /// <summary>The progress of the present writers in the last pull that was not short.</summary>
+    private WriterProgress[] _listed = [];
+
+    /// <summary>Where the last page ended; null unless it permitted a short pull. This position can be beyond changes
+    /// that this instance lacks, so it never replaces <see cref="_cursor"/>.</summary>
+    private long? _shortCursor;
+
     /// <summary>Gets whether the last pull got a complete page that still counts.</summary>
     public bool IsInStep { get; private set; }
 
@@ -21,9 +28,11 @@ internal sealed class PeerLogCursor(CacheCopy copy)
     public TimeSpan? CompleteAt { get; private set; }
 
     /// <summary>Returns the next pull.</summary>
-    /// <param name="peers">The progress of the present writers other than this instance.</param>
+    /// <param name="target">The peer that gets the pull.</param>
+    /// <param name="peers">The present writers other than this instance.</param>
     /// <param name="isStarting">Whether this instance has yet to get its first copy.</param>
-    public Pull StartPull(IEnumerable<WriterProgress> peers, bool isStarting)
+    /// <param name="now">The uptime.</param>
+    public Pull StartPull(CachePeer target, IReadOnlyList<CachePeer> peers, bool isStarting, TimeSpan now)
     {
         _isStarting = isStarting;
         if (isStarting && _cursor == 0 && CompleteAt is null)
@@ -33,9 +42,17 @@ internal sealed class PeerLogCursor(CacheCopy copy)
 
         bool isInStep = IsInStep && !_isComparisonDue;
         _isComparisonDue = false;
+        if (isInStep && _shortCursor is { } cursor && HoldsAllListedLeases(peers, now))
+        {
+            return new Pull(cursor, Offset: 0, IsInStep: true, IsLeaving: false, [GetProgress(target, now)]);
+        }
+
+        // The response to this list may be ignored, as after a pause. The earlier permission must not apply then.
+        _shortCursor = null;
+        _listed = [.. peers.Select(peer => GetProgress(peer, now))];
         IEnumerable<WriterProgress> known = isInStep
-            ? peers.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
-            : peers.Concat(copy.Writers.Known.Select(static one => new WriterProgress(one.Writer, one.Number)));
+            ? _listed.Append(new WriterProgress(copy.Self, copy.Written, HasLease: true))
+            : _listed.Concat(copy.Writers.Known.Select(static one => new WriterProgress(one.Writer, one.Number)));
         return new Pull(_cursor, _offset, isInStep, IsLeaving: false, [.. known.Take(CacheLimits.Writers)]) { CopyCursor = _copyCursor };
     }
 
@@ -51,7 +68,9 @@ internal sealed class PeerLogCursor(CacheCopy copy)
 
         // Evictions come first, because the updated progress would hide what this copy has missed.
         copy.MergeEvictions(page.ListEvicted(pull.SentAt));
-        (_cursor, _copyCursor) = (page.Cursor, page.CopyCursor);
+        _cursor = pull.Request.IsShort ? _cursor : page.Cursor;
+        _shortCursor = page.PermitsShortPull ? page.Cursor : null;
+        _copyCursor = page.CopyCursor;
         foreach (WriterProgress progress in page.Known)
         {
             copy.Writers.Learn(progress.Writer, progress.Number);
@@ -68,13 +87,29 @@ internal sealed class PeerLogCursor(CacheCopy copy)
     public void FallOutOfStep() => IsInStep = false;
 
     /// <summary>Lets the next pull start at the beginning of the peer's log.</summary>
-    public void Rewind() => (_unfinished, _cursor, _offset, _copyCursor) = (null, 0, 0, null);
+    public void Rewind() => (_unfinished, _cursor, _offset, _copyCursor, _shortCursor) = (null, 0, 0, null, null);
 
     /// <summary>Returns whether this instance may have served stale reads because a change arrived late. A lease rules
     /// that out only for the peer's own writes. If the lease is withheld, callers wait instead.</summary>
     private static bool MayBeLate(CacheEntry change, CachePeer source, TimeSpan now) => source.Held.Covers(change.ChangedAt, now)
         ? change.Writer != source.Node.Id && now - change.ChangedAt >= CacheLimits.LeaseDuration
         : source.Held.Standing != PeerRelevance.Withholding;
+
+    private WriterProgress GetProgress(CachePeer peer, TimeSpan now) =>
+        new(peer.Node.Id, copy.Writers.KnownOf(peer.Node.Id), peer.Held.IsValid(now));
+
+    /// <summary>Returns whether the peers are those of the last list, and this instance had and has all their leases.
+    /// Without a writer's lease, its changes are forwarded, and only a list acknowledges them.</summary>
+    private bool HoldsAllListedLeases(IReadOnlyList<CachePeer> peers, TimeSpan now)
+    {
+        bool holdsAll = peers.Count == _listed.Length;
+        for (int i = 0; holdsAll && i < peers.Count; i++)
+        {
+            holdsAll = peers[i].Node.Id == _listed[i].Writer && _listed[i].HasLease && peers[i].Held.IsValid(now);
+        }
+
+        return holdsAll;
+    }
 
     private bool TryMergeParts(OpenPull pull, Page page, TimeSpan now)
     {

@@ -70,6 +70,30 @@ internal sealed class EventOrderTests
         Assert.That(cluster.Violation, Is.Null);
     }
 
+    [TestCase(null, 2)]
+    [TestCase(1, 6)]
+    [TestCase(2, 6)]
+    public void Writes_of_a_third_instance_should_end_a_hold_only_if_either_side_is_late(int? late, int pages)
+    {
+        ModelCluster cluster = Create(StartState.InStep);
+        if (late is { } number)
+        {
+            cluster.Instances[number].IsSlow = true;
+        }
+
+        cluster.Run(ticks: 6);
+        ModelLink link = cluster.FindLink(asker: 2, answerer: 1);
+        HashSet<long> pulls = [link.Pull!.Number];
+        for (int tick = 0; tick < 6; tick++)
+        {
+            cluster.Write(0, isRemoval: false);
+            cluster.Run(ticks: 1);
+            pulls.Add(link.Pull!.Number);
+        }
+
+        Assert.That(pulls, Has.Count.EqualTo(pages + 1));
+    }
+
     /// <summary>Searches breadth first, so that a failure has the fewest events. Each order runs from the start.</summary>
     private static void Search(StartState start, int depth)
     {
