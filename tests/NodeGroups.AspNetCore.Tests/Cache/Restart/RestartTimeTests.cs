@@ -15,6 +15,11 @@ internal sealed class RestartTimeTests
     private const string? InSeedsFolder = null;
     private const string NoFolder = "";
 
+    /// <summary>The event ID of a node that starts a cluster alone.</summary>
+    private const string Alone = "#1030";
+
+    private static readonly int[] s_seeds = [.. Enumerable.Range(1, 20)];
+
     private static ValueMap<int> Map => ValueMap.Create<int>("limits");
 
     [Test]
@@ -34,18 +39,54 @@ internal sealed class RestartTimeTests
             Assert.That(cluster.Transcript.FindWarningsAndErrors(), Is.Empty);
         });
 
-    /// <summary>In one cluster, the views with which the instances become ready have a member in common.</summary>
+    /// <summary>No instance is the first in the folder if all write their files before any lists them, or if the files
+    /// of killed instances are still there.</summary>
+    [TestCase(2, 0)]
+    [TestCase(4, 0)]
+    [TestCase(2, 1)]
+    public Task Instances_that_all_list_each_other_should_wait_for_no_timer(int count, int ended) =>
+        TestCluster.RunAsync(1, (count, ended), static async (cluster, given) =>
+        {
+            RestartFarm farm = CreateFarm(cluster, OwnFolder, beforeListing: 1);
+            TestHost[] hosts = await LeaveDataAsync(cluster, farm, given.count + given.ended);
+
+            TimeSpan time = await MeasureRestartAsync(cluster, hosts[..given.count]);
+
+            Assert.That(time, Is.LessThan(Seconds(0.05 * given.count)));
+            await ExpectAsync(cluster, "tea", Basket);
+        });
+
+    [Test]
+    public Task Instances_should_wait_for_a_listed_one_that_has_not_asked_to_join() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            RestartFarm farm = CreateFarm(cluster, OwnFolder);
+            TestHost running = await farm.StartAsync();
+            await (await running.Node.All.GetValuesAsync(Map)).SetAsync("max", 100);
+            cluster.Pause(running, Seconds(1));
+
+            int[] atStartup = await Task.WhenAll(StartAndReadAsync(farm), StartAndReadAsync(farm));
+
+            Assert.That(atStartup, Is.All.EqualTo(100));
+        });
+
+    /// <summary>Only one instance may start alone, and all become ready with a member in common.</summary>
     [Test]
     [Seeds]
-    public Task Restart_of_all_should_form_no_second_cluster([Values(OwnFolder, InSeedsFolder)] string? folder) =>
-        TestCluster.RunManyAsync(SeedsAttribute.Of(Enumerable.Range(1, 20)), folder, static async (cluster, folder) =>
+    public Task Restart_of_all_should_form_no_second_cluster(
+        [Values(OwnFolder, InSeedsFolder)] string? folder, [Values(null, 1, 2)] int? listing) =>
+        TestCluster.RunManyAsync(SeedsAttribute.Of(s_seeds), (folder, listing), static async (cluster, given) =>
         {
-            RestartFarm farm = CreateFarm(cluster, folder);
+            RestartFarm farm = CreateFarm(cluster, given.folder, given.listing);
             TestHost[] hosts = await LeaveDataAsync(cluster, farm, count: 5);
             for (int spread = 1; spread <= 32; spread *= 2)
             {
+                await farm.TakeLogAsync();
+
                 NodeId[][] views = await Task.WhenAll(hosts.Select(host => RestartWithinAsync(host, spread)));
 
+                string[] log = await farm.TakeLogAsync();
+                Assert.That(log.Count(static line => line.StartsWith(Alone, StringComparison.Ordinal)), Is.AtMost(1));
                 Assert.That(views[0].Where(id => views.All(view => view.Contains(id))), Is.Not.Empty);
                 await cluster.UntilAsync(() => hosts.All(host => ListMembers(host).Length == hosts.Length), Seconds(1));
                 await ExpectAsync(cluster, "tea", Basket);
@@ -70,13 +111,11 @@ internal sealed class RestartTimeTests
             TestHost[] keeper = await LeaveDataAsync(cluster, CreateFarm(cluster, OwnFolder), 1);
             RestartFarm farm = CreateFarm(cluster, folder);
 
-            Task<int[]> atStartup = Task.WhenAll(StartAndReadAsync(), StartAndReadAsync());
+            Task<int[]> atStartup = Task.WhenAll(StartAndReadAsync(farm), StartAndReadAsync(farm));
             await cluster.DelayAsync(Seconds(1));
             await cluster.RestartAsync(keeper[0]);
 
             Assert.That(await atStartup, Is.All.EqualTo(100));
-
-            async Task<int> StartAndReadAsync() => await ReadValueAsync(await farm.StartAsync());
         });
 
     [Test]
@@ -110,29 +149,30 @@ internal sealed class RestartTimeTests
             Assert.That(time.TotalSeconds, Is.InRange(given.seconds, given.seconds + 0.2));
         });
 
-    /// <summary>Creates a farm in which all hosts register between the first one's two listings of the seeds folder.
-    /// Real processes need 0.2 seconds for that step, but it takes no virtual time.</summary>
-    private static RestartFarm CreateFarm(TestCluster cluster, string? dataFolder) => new(cluster)
+    /// <summary>Creates a farm in which all hosts register before the first one's first or second listing of the seeds
+    /// folder. Real processes need 0.2 seconds between those listings, but they take no virtual time. With null, each
+    /// host registers when it starts.</summary>
+    private static RestartFarm CreateFarm(TestCluster cluster, string? folder, int? beforeListing = 2) => new(cluster)
     {
         KeepOnDiskFor = null,
-        Configure = services => services.AddNodeGroups(node => node.DataFolder = dataFolder),
+        Configure = services => services.AddNodeGroups(node => node.DataFolder = folder),
         Faults = share =>
         {
             int registrations = 0;
             share.Before = (operation, path) =>
             {
                 bool isRegistration = operation == nameof(ISharedDisk.Touch) && Path.GetExtension(path) == ".seed";
-                if (isRegistration && ++registrations == 2)
+                if (isRegistration && ++registrations == beforeListing)
                 {
                     RegisterAll(new SeedFolder(share, "/seeds", "default"));
                 }
             };
 
-            void RegisterAll(SeedFolder folder)
+            void RegisterAll(SeedFolder seeds)
             {
                 foreach (TestHost host in cluster.Hosts.Where(host => !host.IsRunning))
                 {
-                    folder.Write(host.Address, folder.ReadId(host.Address) ?? NodeId.None);
+                    seeds.Write(host.Address, seeds.ReadId(host.Address) ?? NodeId.None);
                 }
             }
         },
@@ -158,6 +198,8 @@ internal sealed class RestartTimeTests
             await cluster.DelayAsync(Seconds(0.001));
             await Task.WhenAll(hosts[1..].Select(cluster.RestartAsync).Append(first));
         });
+
+    private static async Task<int> StartAndReadAsync(RestartFarm farm) => await ReadValueAsync(await farm.StartAsync());
 
     private static async Task<int> ReadValueAsync(TestHost host) =>
         (await host.Node.All.GetValuesAsync(Map)).GetValueOrDefault("max", 0);
