@@ -61,6 +61,9 @@ internal sealed class RoomWorkload(IServiceProvider services, RoomServer rooms) 
         }
     }
 
+    /// <remarks>A handler can outlive the web server of its instance, which then accepts no request.</remarks>
+    public override Task FollowUpAsync() => rooms.IsStopping ? Task.CompletedTask : ServeAsync();
+
     public override void OnKilled(NodeId killed)
     {
         Rule.OnKilled(killed);
