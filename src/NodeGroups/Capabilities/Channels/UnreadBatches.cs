@@ -28,20 +28,28 @@ internal sealed class UnreadBatches(EqualShares shares)
         return true;
     }
 
-    /// <summary>Removes the oldest batch, whose array the caller returns to the pool.</summary>
-    public bool TryTake(out ArraySegment<byte> batch)
+    /// <summary>Moves the oldest batches to an empty list, as many as a full batch has space for. The caller returns
+    /// their arrays to the pool.</summary>
+    /// <remarks>A receiver that falls behind then flushes once for many messages, and catches up.</remarks>
+    public void TakeInto(List<ArraySegment<byte>> taken)
     {
-        bool isTaken = _batches.TryDequeue(out batch);
-        Resize(_bytes - (batch.Array?.Length ?? 0));
-        return isTaken;
+        int space = ChannelLimits.BatchBytes;
+        while (_batches.TryPeek(out ArraySegment<byte> batch) && batch.Count <= space)
+        {
+            taken.Add(_batches.Dequeue());
+            space -= batch.Count;
+            Resize(_bytes - batch.Array!.Length);
+        }
     }
 
     public void Clear()
     {
-        while (TryTake(out ArraySegment<byte> batch))
+        while (_batches.TryDequeue(out ArraySegment<byte> batch))
         {
             BufferPool.Shared.Return(batch.Array!);
         }
+
+        Resize(0);
     }
 
     private void Resize(long bytes)

@@ -50,14 +50,30 @@ internal sealed class ChannelInboxTests
         Receiver receiver = new() { OnFirst = gate.Block };
         ChannelInbox inbox = Open(receiver, new EqualShares(1 << 20));
         Stream(inbox, 0);
-        Stream(inbox, 1);
         await gate.WhenBlockedAsync();
+        Stream(inbox, 1);
 
         inbox.Report(LinkLoss.Member, hasGap: false);
         gate.Open();
 
         Assert.That((await PollAsync(inbox, 1)).Expected, Is.EqualTo(1));
         Assert.That(receiver.Events, Is.EqualTo(["0", "lost"]));
+    }
+
+    [Test]
+    public async Task Batches_that_wait_should_be_read_and_acknowledged_as_one()
+    {
+        using Gate gate = new();
+        Receiver receiver = new() { OnFirst = gate.Block };
+        ChannelInbox inbox = Open(receiver, new EqualShares(1 << 20));
+        Stream(inbox, 0);
+        await gate.WhenBlockedAsync();
+
+        Array.ForEach<byte>([1, 2, 3], number => Stream(inbox, number));
+        gate.Open();
+
+        Assert.That((await PollAsync(inbox, 4)).Expected, Is.EqualTo(4));
+        Assert.That(receiver.BatchEnds, Is.EqualTo([1, 4]));
     }
 
     [Test]
@@ -157,6 +173,9 @@ internal sealed class ChannelInboxTests
     {
         public ConcurrentQueue<string> Events { get; } = [];
 
+        /// <summary>Gets the number of events before each end of a batch.</summary>
+        public ConcurrentQueue<int> BatchEnds { get; } = [];
+
         /// <summary>Gets what happens before the message 0 is recorded.</summary>
         public Action? OnFirst { get; init; }
 
@@ -169,6 +188,8 @@ internal sealed class ChannelInboxTests
 
             Events.Enqueue($"{message.Span[0]}");
         }
+
+        public void OnBatchEnd(Member sender) => BatchEnds.Enqueue(Events.Count);
 
         public void OnGap(Member sender) => Events.Enqueue("gap");
 
