@@ -192,6 +192,22 @@ internal sealed class ChannelFaultTests
         });
 
     [Test]
+    public Task Message_that_waits_for_its_poll_should_not_count_as_lag() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        Pair pair = await Pair.OpenAsync(cluster, lagLimit: Seconds(0.02));
+        await pair.SendAsync(1, 1, bytes: 100, pause: Seconds(0.03));
+
+        for (int number = 2; number <= 60; number++)
+        {
+            await pair.Channel.SendAsync(pair.Channel.Members[0], Pair.Message(number, Megabyte));
+        }
+
+        await cluster.UntilAsync(() => pair.Seen.Contains("60"));
+        Assert.That(pair.Seen, Is.EqualTo(Numbers(1, 60)));
+    });
+
+    [Test]
     [Category("Slow")]
     public Task Overflow_should_drop_expendable_messages_first_and_report_a_gap() =>
         TestCluster.RunManyAsync([1, 2, 3, 4, 5, 6], static async cluster =>

@@ -16,6 +16,10 @@ internal sealed partial class ChannelOutbox
 
     private BatchStream Streamed => field ??= new BatchStream(_queue, time);
 
+    /// <summary>Gets the longest wait for a poll. It counts as the member's lag, so it must be far below the
+    /// limit.</summary>
+    private TimeSpan PollDelay => TimeSpan.Min(ChannelLimits.PollDelay, lagLimit / 10 ?? TimeSpan.MaxValue);
+
     /// <summary>Starts or continues to stream after a reply that shows no loss.</summary>
     /// <param name="reply">The reply, which <see cref="Acknowledge"/> has got.</param>
     /// <param name="measuredBytes">The bytes that its call has measured.</param>
@@ -70,7 +74,7 @@ internal sealed partial class ChannelOutbox
             _isStreamingRequested = false;
             while (Streamed.CanSend)
             {
-                _pollTimer ??= time.CreateTimer(OnPollTimer, null, ChannelLimits.PollDelay, Timeout.InfiniteTimeSpan);
+                _pollTimer ??= time.CreateTimer(OnPollTimer, null, PollDelay, Timeout.InfiniteTimeSpan);
                 ChannelBatch batch =
                     new(greeting.Channel, greeting.SenderToken, _receiverToken, Streamed.Next, Streamed.Take());
                 machine.Send(to, batch, effects);
