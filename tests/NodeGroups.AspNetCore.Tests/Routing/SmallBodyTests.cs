@@ -31,6 +31,28 @@ internal sealed class SmallBodyTests
         Assert.That(await PostAsync(pair, "1", Limit + 1), Does.StartWith("HTTP/1.1 413"));
     }
 
+    /// <remarks>Each request reserves about 4.5 KB on the entry, and its body would take 16 KB more.</remarks>
+    [Test]
+    public async Task Bodies_should_not_take_the_memory_that_further_requests_need()
+    {
+        const int Requests = 90;
+        int running = 0;
+        TaskCompletionSource allRun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using KestrelPair pair = await KestrelPair.StartAsync(
+            web => RoutedApp.Map(web).MapPost("/small", () =>
+            {
+                _ = Interlocked.Increment(ref running) == Requests && allRun.TrySetResult();
+                return allRun.Task;
+            }),
+            static services => services.AddSingleton(new RoutingLimits(StreamBytes: 1 << 20)));
+        Task<string>[] responses = [.. Enumerable.Range(0, Requests).Select(_ => PostAsync(pair, "1", Limit))];
+
+        await Task.WhenAny(responses);
+        allRun.TrySetResult();
+
+        Assert.That(await Task.WhenAll(responses), Is.All.StartsWith("HTTP/1.1 200"));
+    }
+
     /// <remarks>The clock stands still, so that the entry remembers the former holder.</remarks>
     [TestCase(Limit, "entry read 16284 bytes at once after a look")]
     [TestCase(Limit + 1, "HTTP/1.1 413")]

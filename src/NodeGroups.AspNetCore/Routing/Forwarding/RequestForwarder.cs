@@ -36,7 +36,8 @@ internal sealed class RequestForwarder(
             return true;
         }
 
-        if (channel.TryOpen(holder, RequestHead.Write(http, route.Arrival!), out bool isFull) is not { } hop)
+        ArraySegment<byte> head = RequestHead.Write(http, route.Arrival!, mayAddBody: channel.HasSpareMemory);
+        if (channel.TryOpen(holder, head, out bool isFull) is not { } hop)
         {
             return isFull && FailAsFull(route);
         }

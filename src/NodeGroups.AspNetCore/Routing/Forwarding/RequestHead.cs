@@ -98,7 +98,7 @@ internal sealed class RequestHead
         static RequestTraits If(bool condition, RequestTraits trait) => condition ? trait : RequestTraits.None;
     }
 
-    public static ArraySegment<byte> Write(HttpContext http, Arrival arrival)
+    public static ArraySegment<byte> Write(HttpContext http, Arrival arrival, bool mayAddBody)
     {
         using BinaryWriter writer = HeadFormat.CreateWriter();
         writer.Write((byte)(FindTraits(http, arrival) | RequestTraits.AwaitsOutcome));
@@ -127,7 +127,7 @@ internal sealed class RequestHead
         DistributedContextPropagator.Current.Inject(
             Activity.Current, traceContext, static (fields, name, value) => ((HeaderDictionary)fields!)[name] = value);
         writer.WriteHeaders(traceContext);
-        if (PeekedBody.TryPeek(http, arrival) is { } body)
+        if (mayAddBody && PeekedBody.TryPeek(http, arrival) is { } body)
         {
             writer.Write(body.Length);
             writer.Write(body);

@@ -30,6 +30,9 @@ internal sealed class HopChannel(StreamBudget budget, TimeProvider time, LoopGua
     private Action<HopStream, byte[]>? _onRequest;
     private long _lastNumber;
 
+    /// <inheritdoc cref="StreamBudget.HasSpare"/>
+    public bool HasSpareMemory => budget.HasSpare;
+
     private INodeChannel? Channel => _opened.Task.IsCompletedSuccessfully ? _opened.Task.Result : null;
 
     /// <param name="node">The node.</param>

@@ -19,6 +19,9 @@ internal sealed class StreamBudget(long limit)
     /// <summary>Gets whether streams should give back what they have borrowed.</summary>
     public bool IsScarce => Used > limit / 4 * 3;
 
+    /// <summary>Gets whether a head may take more than it needs, without keeping later streams out.</summary>
+    public bool HasSpare => Used < limit / 4;
+
     public bool TryReserve(int bytes) => TryAdd(bytes, limit);
 
     /// <param name="bytes">The further memory.</param>
