@@ -52,7 +52,11 @@ internal sealed class SessionRule(Referee referee, int largeBytes = 600_000)
 
         return found;
 
-        bool Explains(Write write) => write.Key == key && !(write.End < owed.Start) && found == (write.IsRemoval ? null : write.Start);
+        bool Explains(Write write) =>
+            write.Key == key && !Precedes(write) && found == (write.IsRemoval ? null : write.Start);
+
+        // Across a cut, only the dates order two writes, and either wins if those are equal.
+        bool Precedes(Write write) => write.End < owed.Start && (write.IsOwed || write.Time < owed.Time);
     }
 
     private sealed record Write(string Key, long Start, bool IsRemoval, TimeSpan Time)
