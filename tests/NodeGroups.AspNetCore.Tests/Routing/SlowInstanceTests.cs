@@ -89,6 +89,27 @@ internal sealed class SlowInstanceTests
     });
 
     [Test]
+    public Task Outdated_view_of_a_slow_member_should_not_bring_back_an_instance_that_has_left() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] old = await cluster.StartFarmAsync(4);
+        HolderView before = new(old[1].Node.All.View.Members);
+        old[0].Starve(Seconds(3.5));
+        TestHost added = await cluster.StartWebAsync();
+        Queue<string> keys =
+            new(added.FindOwnedKeys().Where(key => before.FindOwner(KeyHash.Of(key)) != old[0].Node.Id).Take(20));
+        await cluster.DelayAsync(Seconds(3));
+
+        _ = cluster.StopAsync(old[3]);
+
+        while (keys.TryDequeue(out string? key))
+        {
+            await cluster.DelayAsync(Seconds(0.5));
+            Assert.That(await cluster.MeasureAsync(() => old[1].HoldAsync(key)), Is.LessThan(Seconds(1.2)));
+        }
+    });
+
+    [Test]
     public Task New_instance_should_grant_its_keys_while_only_some_have_declared_a_member_dead() =>
         TestCluster.RunAsync(1, static async cluster =>
     {

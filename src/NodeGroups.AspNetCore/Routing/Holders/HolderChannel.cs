@@ -120,7 +120,7 @@ internal sealed class HolderChannel : IChannelReceiver, IThreadPoolWorkItem, IDi
     {
         await foreach (GroupViewChange change in group.WatchAsync(closed).ConfigureAwait(false))
         {
-            Protocol.OnView(new HolderView(change.Current.Members));
+            Protocol.OnView(new HolderView(change.Current.Members), change.Left);
         }
 
         // The node has stopped.

@@ -6,8 +6,13 @@ internal sealed partial class HolderProtocol
     /// <summary>A page of this many keys fits into one batch of the channel.</summary>
     private const int KeysPerPage = 2048;
 
+    private const int RememberedLeft = 64;
+
     /// <summary>The epoch of each member for which this instance has reported during its own current epoch.</summary>
     private readonly Dictionary<NodeId, long> _reportedEpochs = [];
+
+    /// <summary>A slow member still counts these instances, but they will send no report.</summary>
+    private NodeId[] _recentlyLeft = [];
 
     /// <summary>Returns whether the view has all instances that were there first; null once this instance is
     /// established.</summary>
@@ -54,7 +59,8 @@ internal sealed partial class HolderProtocol
         }
 
         if (_view.Sponsor.IsNone && !_directory.HasLastAgreedIn(request.View)
-            && _view.TryExtend(sender.Id, request.Members) is { } extended)
+            && _view.TryExtend(sender.Id, request.Members) is { } extended
+            && !_recentlyLeft.Contains(extended.Ids[^1]))
         {
             StartEpoch(extended, trustsPast: true);
         }

@@ -94,10 +94,13 @@ internal sealed partial class HolderProtocol(
         }
     }
 
-    public void OnView(HolderView view)
+    /// <param name="view">The new view.</param>
+    /// <param name="left">The members that have left it gracefully.</param>
+    public void OnView(HolderView view, IReadOnlyList<Member> left)
     {
         lock (_lock)
         {
+            _recentlyLeft = [.. _recentlyLeft.Concat(left.Select(static member => member.Id)).TakeLast(RememberedLeft)];
             if (Enter() && (view.Hash != _view!.Hash || !_view.Sponsor.IsNone) && view.Contains(self))
             {
                 StartEpoch(view, trustsPast: true);
