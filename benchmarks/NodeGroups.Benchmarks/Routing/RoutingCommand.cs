@@ -199,7 +199,14 @@ internal static class RoutingCommand
         }
 
         // The sockets' buffers fill first.
-        await Task.Delay(TimeSpan.FromSeconds(4), token);
+        double frames;
+        do
+        {
+            frames = await SumAsync(farm, "frames");
+            await Task.Delay(TimeSpan.FromSeconds(1), token);
+        }
+        while (await SumAsync(farm, "frames") - frames > StalledDownloads);
+
         await farm.VisitAsync(Entry, "/routed/name");
         double during = await SumAsync(farm, "heap");
         stalled.ForEach(static socket => socket.Dispose());
