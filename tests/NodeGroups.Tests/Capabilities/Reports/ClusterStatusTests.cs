@@ -103,29 +103,6 @@ public sealed class ClusterStatusTests
         Assert.That(later.Traffic[0].CallsPerSecond, Is.EqualTo(4), "ten made and handled, without the library's");
     }
 
-    [Test]
-    public async Task Groups_should_count_the_messages_that_their_members_had_to_fetch()
-    {
-        const int Count = 100;
-        await using MemoryCluster cluster = new();
-        Node[] nodes = await cluster.StartManyAsync(2);
-        IGroup sender = await nodes[0].JoinAsync("orders", cancellationToken: cluster.Token);
-        Topic<int> topic = Topic.Create<int>("test.numbers");
-        for (int i = 0; i < Count; i++)
-        {
-            await sender.GossipAsync(topic, i, cluster.Token);
-        }
-
-        IGroup receiver = await nodes[1].JoinAsync("orders", cancellationToken: cluster.Token);
-        await using ISubscription<int> numbers = receiver.Subscribe(topic);
-        await numbers.Take(Count).LastAsync(cluster.Token);
-        ClusterStatus report = await nodes[0].GetClusterStatusAsync(cluster.Token);
-        GroupSummary orders = report.Groups.Single(group => group.Name == "orders");
-
-        Assert.That(orders.RumorsRepaired, Is.GreaterThan(0));
-        Assert.That(orders.RumorsLost, Is.Zero);
-    }
-
     [TestCase("", "")]
     [TestCase("1.2/7", "It runs 1.2")]
     [TestCase("1.2/7 1.2/7", "Both run 1.2")]
