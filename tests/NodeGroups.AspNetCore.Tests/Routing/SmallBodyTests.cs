@@ -79,7 +79,8 @@ internal sealed class SmallBodyTests
         {
             ValueTask<int> reading = request.Body.ReadAsync(new byte[Limit]);
             string when = reading.IsCompleted ? "at once" : "later";
-            return $"{node.Name} read {await reading} bytes {when}{(request.Body is PeekedBody ? " after a look" : "")}";
+            string how = request.Body is PeekedBody ? " after a look" : "";
+            return $"{node.Name} read {await reading} bytes {when}{how}";
         });
 
     /// <summary>Sends the head and the body in one write.</summary>

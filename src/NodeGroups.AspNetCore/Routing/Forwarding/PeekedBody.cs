@@ -6,8 +6,9 @@ using Microsoft.AspNetCore.Http.Features;
 namespace NodeGroups.Routing;
 
 /// <summary>A request body at which the entry has looked, so that a small one can travel with the head.</summary>
-/// <remarks>After that look, the server accepts no size limit. But the endpoint sets its limit only later, and a refused
-/// request can still run on its entry. So this class replaces the server's feature, and enforces the limit.</remarks>
+/// <remarks>After that look, the server accepts no size limit. But the endpoint sets its limit only later, and a
+/// refused request can still run on its entry. So this class replaces the server's feature, and enforces the
+/// limit.</remarks>
 /// <param name="inner">The body, of which nothing has been consumed.</param>
 /// <param name="length">The announced length.</param>
 /// <param name="http">The request.</param>

@@ -157,8 +157,9 @@ internal sealed partial class ChannelOutbox
         }
     }
 
-    private TaskCompletionSource? TakeWakeUp() =>
-        _wakeUp is not null && FindRequest(_awaitsOnlyPoll) is not null ? Interlocked.Exchange(ref _wakeUp, null) : null;
+    private TaskCompletionSource? TakeWakeUp() => _wakeUp is not null && FindRequest(_awaitsOnlyPoll) is not null
+        ? Interlocked.Exchange(ref _wakeUp, null)
+        : null;
 
     /// <summary>Wakes the link on another thread, because this one may run the node's loop or hold the channel's
     /// lock.</summary>
