@@ -13,17 +13,16 @@ internal sealed class RecoveryCountTests
         TestHost late = await cluster.StartAsync("late");
         await PublishAsync(50);
         Assert.That(publisher.Node.GetStatus().Totals.PayloadsRepaired, Is.AtLeast(50), "The history was fetched.");
-        Assert.That(await CountRecoveredAsync(), Is.Zero);
+        Assert.That(CountRecovered(), Is.Zero);
 
         cluster.Loss = 1;
         await PublishAsync(3);
         cluster.Loss = 0;
         await cluster.DelayAsync(TimeSpan.FromSeconds(5));
 
-        Assert.That(await CountRecoveredAsync(), Is.EqualTo(3));
+        Assert.That(CountRecovered(), Is.EqualTo(3));
 
-        async Task<long> CountRecoveredAsync() =>
-            (await publisher.Node.GetClusterStatusAsync()).Groups.Sum(static group => group.RumorsRepaired);
+        long CountRecovered() => late.Node.GetStatus().HeldGroups.Sum(static group => group.RumorsRepaired);
 
         async Task PublishAsync(int count)
         {
