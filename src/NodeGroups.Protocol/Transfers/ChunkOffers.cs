@@ -6,10 +6,11 @@ namespace NodeGroups.Gossip;
 /// The state for serving one large payload to other members: which members wait for a chunk, how many chunks each
 /// member was sent, and which chunks the origin currently offers.
 /// </summary>
-internal sealed class ChunkOffers(ChunkStore chunks, int count)
+internal sealed class ChunkOffers(ChunkStore chunks, int count, MonotonicTime created)
 {
     private static readonly TimeSpan ShortestRefusalDuration = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestRefusalDuration = TimeSpan.FromSeconds(16);
+    private static readonly TimeSpan ExtraCopyInterval = TimeSpan.FromSeconds(10);
     private readonly Dictionary<int, List<NodeId>> _waiters = [];
     private readonly Dictionary<NodeId, int> _waiting = [];
     private readonly Dictionary<NodeId, int> _served = [];
@@ -95,11 +96,14 @@ internal sealed class ChunkOffers(ChunkStore chunks, int count)
     }
 
     /// <summary>Records that a chunk is sent to a member.</summary>
-    /// <returns>False if the member has already been sent about eight times the whole payload.</returns>
+    /// <returns>False if the member has already been sent about eight copies of the payload, and one more for every ten
+    /// seconds of its age.</returns>
     public bool TrySend(NodeId member, int chunk, MonotonicTime now)
     {
+        // The limit must grow, because a node that was starved spends it on the repeated requests in its queue.
+        long copies = 8 + (long)((now - created) / ExtraCopyInterval);
         int served = _served.GetValueOrDefault(member);
-        if (served >= 64 + (8L * count))
+        if (served >= 64 + (copies * count))
         {
             return false;
         }

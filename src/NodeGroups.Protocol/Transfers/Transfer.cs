@@ -32,7 +32,7 @@ internal sealed class Transfer(
     public ChunkStore Chunks { get; } = chunks;
 
     /// <summary>Gets the state for serving the payload to other members.</summary>
-    public ChunkOffers Offers { get; } = new(chunks, description.ChunkCount);
+    public ChunkOffers Offers { get; } = new(chunks, description.ChunkCount, now);
 
     /// <summary>
     /// Gets or sets the requests for missing chunks; null while the payload waits for memory, and once it is complete.

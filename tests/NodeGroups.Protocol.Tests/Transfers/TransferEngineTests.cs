@@ -229,6 +229,27 @@ public sealed class TransferEngineTests
         Assert.That(probe.Counters.MessagesDropped, Is.EqualTo(3000 - 88));
     }
 
+    /// <remarks>A starved node finds many repetitions of the same requests in its queue.</remarks>
+    [Test]
+    public void Peer_that_has_used_up_its_copies_should_get_one_more_every_ten_seconds()
+    {
+        GossipProbe probe = Create();
+        probe.Publish(0, Payload.Length);
+        List<int> counts = [];
+        foreach (double seconds in (double[])[0, 9, 10, 19, 20])
+        {
+            probe.Sent.Clear();
+            for (int i = 0; i < 100; i++)
+            {
+                probe.Receive(1, new GossipChunkPull("g", probe.Id, 1, false, [0, 1, 2]), seconds);
+            }
+
+            counts.Add(probe.SentOf<GossipChunk>().Count());
+        }
+
+        Assert.That(counts, Is.EqualTo([88, 0, 3, 0, 3]));
+    }
+
     [Test]
     public void Asking_one_peer_should_keep_within_the_window()
     {
