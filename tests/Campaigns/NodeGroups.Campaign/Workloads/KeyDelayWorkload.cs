@@ -37,7 +37,7 @@ internal sealed class KeyDelayWorkload(IServiceProvider services, IHolders holde
         using IKeyHold? hold = taken;
         if (IsHealthy(start, Node.Id, owner) && !MayHaveHadSlowOwner(key) && Now - start > s_longestWait)
         {
-            Report($"The free key {key} took {Now - start}, although its owner is healthy.");
+            Report($"The free key {key} took from {start} to {Now}, although its owner is healthy.");
         }
         else if (hasFailed && IsHealthy(start, Node.Id) && Ward.Sicknesses.Count == 1 && !Ward.HadNewFleet
             && Ward.Sicknesses.GetValueOrDefault(
