@@ -88,6 +88,37 @@ internal sealed class SlowInstanceTests
         }
     });
 
+    /// <remarks>The second instance stops just after a change of its view, when no member has reported.</remarks>
+    [Test]
+    public Task Keys_of_instances_that_stop_together_should_not_wait_for_a_slow_one() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await cluster.StartFarmAsync(9);
+        NodeId last = hosts[0].Node.All.View.Members[^1].Id;
+        TestHost slow = hosts.Single(host => host.Node.Id == last);
+        TestHost[] healthy = [.. hosts.Except([slow])];
+        slow.Starve(Seconds(20));
+        await cluster.DelayAsync(Seconds(2));
+        NodeId[] stopping = [healthy[1].Node.Id, healthy[2].Node.Id];
+        HolderView remaining =
+            new([.. healthy[0].Node.All.View.Members.Where(member => !stopping.Contains(member.Id))]);
+        string[] keys =
+        [
+            .. healthy[1..3].SelectMany(static host => host.FindOwnedKeys().Take(10))
+                .Where(key => remaining.FindOwner(KeyHash.Of(key)) != last),
+        ];
+
+        _ = cluster.StopAsync(healthy[1]);
+        await cluster.DelayAsync(Seconds(0.001));
+        _ = cluster.StopAsync(healthy[2]);
+        await cluster.DelayAsync(Seconds(3));
+
+        Assert.That(keys, Is.Not.Empty);
+        Assert.That(
+            await cluster.MeasureAsync(() => Task.WhenAll(keys.Select(healthy[0].HoldAsync))),
+            Is.LessThan(Seconds(1.2)));
+    });
+
     [Test]
     public Task Outdated_view_of_a_slow_member_should_not_bring_back_an_instance_that_has_left() =>
         TestCluster.RunAsync(1, static async cluster =>

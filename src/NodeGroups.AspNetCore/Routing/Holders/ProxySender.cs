@@ -12,7 +12,6 @@ internal sealed class ProxySender(
 
     private readonly HashSet<(NodeId Subject, NodeId Receiver, long Epoch, ulong? AgreedView)> _sent = [];
     private long _ownEpoch;
-    private NodeId _lastLate;
 
     /// <summary>Reports to all instances while exactly one member has not reported.</summary>
     /// <param name="isLast">Whether this instance grants no further key.</param>
@@ -24,12 +23,12 @@ internal sealed class ProxySender(
             _ownEpoch = directory.Epoch;
         }
 
-        NodeId late = directory.LateMember;
-        _lastLate = late.IsNone ? _lastLate : late;
-
-        // At a shutdown, a member that was slow before can also be slow for the next owners.
-        IEnumerable<NodeId> subjects = directory.View.Ids.Where(member =>
-            isLast ? member == _lastLate || !directory.HasReported(member) : member == late);
+        // At a shutdown, a member that was slow before can also be slow for the next owners. It comes first, because no
+        // member has reported just after a change of the view.
+        IEnumerable<NodeId> subjects = isLast
+            ? directory.View.Ids.Where(member => member == directory.LastLateMember || !directory.HasReported(member))
+                .OrderBy(member => member != directory.LastLateMember)
+            : directory.View.Ids.Where(member => member == directory.LateMember);
         foreach (NodeId subject in subjects.Take(LastSubjectsLimit))
         {
             Send(subject, directory.View.Members, directory.Logs.ToReport, isLast);
