@@ -9,6 +9,7 @@ namespace NodeGroups.AspNetCore.Tests;
 internal sealed class HopSpeedTests
 {
     private static readonly TimeSpan s_latency = TimeSpan.FromMilliseconds(0.75);
+    private static readonly RpcMethod<int, int> s_echo = RpcMethod.Create<int, int>("echo");
 
     [Test]
     public Task Small_request_should_take_one_round_trip_and_two_frames() =>
@@ -60,6 +61,29 @@ internal sealed class HopSpeedTests
             using HttpResponseMessage response = await hosts[1].OpenAsync("/jobs/1/download?blocks=400");
             await response.Content.CopyToAsync(Stream.Null);
         })).TotalSeconds;
+    });
+
+    /// <remarks>In 0.1.3024, nine of ten calls took up to 10.2 ms.</remarks>
+    [Test]
+    public Task Call_should_wait_little_behind_a_download_on_100_megabits() =>
+        TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartAsync(cluster);
+        hosts[0].UploadLimit = 12_500_000;
+        hosts[1].Node.Handle(s_echo, static (number, _, _) => ValueTask.FromResult(number));
+        Member entry = hosts[0].Node.All.View.Find(hosts[1].Node.Id)!;
+        HttpResponseMessage response = await hosts[1].OpenAsync("/jobs/1/download?blocks=100000");
+        Task download = response.Content.CopyToAsync(Stream.Null);
+        List<TimeSpan> calls = [];
+
+        while (calls.Count < 100)
+        {
+            await cluster.DelayAsync(TimeSpan.FromMilliseconds(cluster.Random.Next(1, 8)));
+            calls.Add(await cluster.MeasureAsync(async () => await hosts[0].Node.CallAsync(entry, s_echo, 1)));
+        }
+
+        Assert.That(download.IsCompleted, Is.False);
+        Assert.That(calls.Order().ElementAt(90).TotalMilliseconds, Is.LessThan(11));
     });
 
     [Test]
