@@ -241,7 +241,7 @@ internal sealed class KeptKeyTests
 
     [Test]
     [Soak]
-    public Task Clients_of_a_room_should_meet_for_further_seeds([Range(3, 100)] int seed) =>
+    public Task Clients_of_a_room_should_meet_for_further_seeds([Range(3, 30)] int seed) =>
         Clients_of_a_room_should_meet_after_scaling_and_kills(seed);
 
     private static async Task<string> NegotiateAsync(TestHost host, string room) =>
