@@ -21,6 +21,8 @@ internal sealed class RecoveryCountTests
         await cluster.DelayAsync(TimeSpan.FromSeconds(5));
 
         Assert.That(CountRecovered(), Is.EqualTo(3));
+        ClusterStatus status = await publisher.Node.GetClusterStatusAsync();
+        Assert.That(status.Groups.Sum(static group => group.RumorsRepaired), Is.EqualTo(3));
 
         long CountRecovered() => late.Node.GetStatus().HeldGroups.Sum(static group => group.RumorsRepaired);
 
