@@ -23,13 +23,12 @@ internal sealed class ProxySender(
             _ownEpoch = directory.Epoch;
         }
 
-        // At a shutdown, a member that was slow before can also be slow for the next owners. It comes first, because no
-        // member has reported just after a change of the view.
+        // At a shutdown, a member that was slow before can also be slow for the next owners, even if this instance has
+        // declared it dead. It comes first, because no member has reported just after a change of the view.
         IEnumerable<NodeId> subjects = isLast
-            ? directory.View.Ids.Where(member => member == directory.LastLateMember || !directory.HasReported(member))
-                .OrderBy(member => member != directory.LastLateMember)
-            : directory.View.Ids.Where(member => member == directory.LateMember);
-        foreach (NodeId subject in subjects.Take(LastSubjectsLimit))
+            ? [directory.LastLateMember, .. directory.View.Ids.Where(member => !directory.HasReported(member))]
+            : [directory.LateMember];
+        foreach (NodeId subject in subjects.Where(static member => !member.IsNone).Distinct().Take(LastSubjectsLimit))
         {
             Send(subject, directory.View.Members, directory.Logs.ToReport, isLast);
         }
