@@ -29,6 +29,9 @@ internal sealed class DeliveryRule(Shop shop, INode receiver, string kind)
         }
     }
 
+    /// <summary>Records that the sender has got an exception for a message.</summary>
+    public void OnRefused(long number) => _owed.Remove(number);
+
     public void OnReceived(NodeId sender, long number)
     {
         long latest = _latest.GetValueOrDefault(sender);

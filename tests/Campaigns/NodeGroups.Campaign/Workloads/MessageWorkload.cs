@@ -13,7 +13,16 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
     {
         long number = shop.Referee.NextNumber();
         Array.ForEach(shop.FindReady<MessageWorkload>(), receiver => receiver.Rule.OnSent(node, number));
-        await group.GossipAsync(s_orders, NumberedBytes.Create(number, size));
+        try
+        {
+            await group.GossipAsync(s_orders, NumberedBytes.Create(number, size));
+        }
+        catch (ObjectDisposedException) when (shop.Ward.HasSilentVictim)
+        {
+            // In a small heap, a large message can wait for a stalled member until the shutdown ends.
+            Array.ForEach(shop.FindReady<MessageWorkload>(), receiver => receiver.Rule.OnRefused(number));
+            throw;
+        }
     }
 
     public override Task ServeAsync() => PublishAsync(Shop, Node, Instance.Group, NumberedBytes.DrawSize(Referee.Random));
