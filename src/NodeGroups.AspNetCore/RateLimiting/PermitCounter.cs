@@ -150,20 +150,47 @@ internal sealed partial class PermitCounter
 
     /// <summary>Waits until this instance and the others see each other in the group, and they have sent the counts
     /// that it owns.</summary>
-    /// <remarks>It calls all members of the cluster, because the group's view lacks those that have joined at the same time.</remarks>
+    /// <remarks>It calls all members of the cluster, because the group's view lacks those that have joined at the same
+    /// time. A member that had not started its rate limits is called again, because the others may have sent it their
+    /// counts since.</remarks>
     private async Task FetchAsync(IGroup group)
     {
         try
         {
             using CancellationTokenSource limit = new(s_handOverOptions.Timeout, _node.Options.TimeProvider);
-            GroupReply<ReadOnlyMemory<byte>> replies =
-                await _node.Node.All.CallAllAsync(PermitMethods.Fetch, default, s_handOverOptions).ConfigureAwait(false);
-            Task seen = group.WaitForViewAsync(view => replies.All(reply => !reply.HasValue || view.Contains(reply.Member.Id)), limit.Token).AsTask();
+            HashSet<NodeId> counters = [];
+            int known;
+            do
+            {
+                known = counters.Count;
+                NodeId[] replied = await Task.WhenAll(_node.Node.All.View.Members
+                    .Where(member => !counters.Contains(member.Id))
+                    .Select(member => FetchFromAsync(member, limit.Token))).ConfigureAwait(false);
+                counters.UnionWith(replied.Where(static id => !id.IsNone));
+            }
+            while (counters.Count > known && !limit.IsCancellationRequested);
+
+            Task seen = group.WaitForViewAsync(view => counters.All(view.Contains), limit.Token).AsTask();
             await seen.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         finally
         {
             _fetched.SetResult();
+        }
+    }
+
+    /// <returns>The member's ID, or none if it has not sent its counts.</returns>
+    private async Task<NodeId> FetchFromAsync(Member member, CancellationToken limit)
+    {
+        try
+        {
+            await _node.CallAsync(member.ToPeer(), PermitMethods.Fetch, default, s_handOverOptions, limit)
+                .ConfigureAwait(false);
+            return member.Id;
+        }
+        catch (Exception exception) when (exception is CallFailedException or OperationCanceledException)
+        {
+            return NodeId.None;
         }
     }
 

@@ -1,4 +1,6 @@
+using System.Diagnostics.Metrics;
 using System.Threading.RateLimiting;
+using Microsoft.Extensions.Logging.Abstractions;
 using NodeGroups.Protocol;
 using NodeGroups.RateLimiting;
 using NodeGroups.Runtime;
@@ -66,6 +68,25 @@ internal sealed class RateLimitTests
             await cluster.DelayAsync(Seconds(20));
 
             Assert.That(await CountAdmittedAsync(hosts, each: 3), Is.All.EqualTo(9));
+        });
+
+    [Test]
+    public Task Instances_that_start_together_should_share_their_first_counts() =>
+        TestCluster.RunManyAsync(Enumerable.Range(1, 20), static async cluster =>
+        {
+            TestHost[] hosts =
+                await Task.WhenAll(Enumerable.Range(0, 7).Select(i => cluster.StartAsync($"web{i}")));
+            using Meter meter = new("test");
+
+            PermitReply[][] replies = await Task.WhenAll(hosts.Select(async host =>
+            {
+                await cluster.DelayAsync(Seconds(0.005 * cluster.Random.NextDouble()));
+                PermitCounter counter = await PermitCounter.StartAsync(host.Node, meter, NullLogger.Instance);
+                return await Task.WhenAll(s_keys.Select(key =>
+                    counter.TakeAsync(PermitKey.Of(key, Seconds(60)), permits: 1, limit: 6, default).AsTask()));
+            }));
+
+            Assert.That(s_keys.Select((_, key) => replies.Count(ofHost => ofHost[key].IsGranted)), Is.All.EqualTo(6));
         });
 
     [Test]
@@ -169,14 +190,16 @@ internal sealed class RateLimitTests
     private static Task<TestHost[]> StartThreeAsync(TestCluster cluster) =>
         StartWithAsync(cluster, 3, static services => services.AddNodeGroupsRateLimiting());
 
-    private static async Task<RateLimitLease> AcquireAsync(TestHost host, string key)
+    private static async Task<RateLimitLease> AcquireAsync(TestHost host, string key, int windowSeconds = 60)
     {
-        await using RateLimiter limiter = NodeGroupsRateLimitPartition.GetFixedWindowLimiter(host.Services, key, Limit, Seconds(60)).Factory(key);
+        await using RateLimiter limiter = NodeGroupsRateLimitPartition
+            .GetFixedWindowLimiter(host.Services, key, Limit, Seconds(windowSeconds)).Factory(key);
         return await limiter.AcquireAsync();
     }
 
     /// <summary>Makes requests for all keys on some instances at once, and returns how many of each key were admitted.</summary>
-    private static Task<int[]> CountAdmittedAsync(TestHost[] hosts, int each) => Task.WhenAll(s_keys.Select(async key =>
-        (await Task.WhenAll(hosts.SelectMany(host => Enumerable.Range(0, each).Select(_ => AcquireAsync(host, key)))))
+    private static Task<int[]> CountAdmittedAsync(TestHost[] hosts, int each, int windowSeconds = 60) =>
+        Task.WhenAll(s_keys.Select(async key => (await Task.WhenAll(hosts.SelectMany(host =>
+                Enumerable.Range(0, each).Select(_ => AcquireAsync(host, key, windowSeconds)))))
             .Count(static lease => lease.IsAcquired)));
 }
