@@ -42,6 +42,8 @@ internal sealed partial class PermitCounter
             "The requests that a rate limit admitted or rejected without a reply from the owner of their key.");
     }
 
+    private ProcessLag Lag => _node.Runtime.Platform.LagMonitor.Lag;
+
     public static async Task<PermitCounter> StartAsync(INode node, Meter meter, ILogger logger)
     {
         NodeContext context = ((INodeInternals)node).Context;
@@ -71,6 +73,11 @@ internal sealed partial class PermitCounter
         "The rate limits on this instance have reached the maximum of {Keys} keys. New keys will share counters, so "
         + "their requests may be rejected early.")]
     private static partial void LogFull(ILogger logger, int keys);
+
+    /// <summary>Returns whether a count or a request may have waited in this process for its whole window, and
+    /// would be charged to a later one. A sender corrects shorter waits, but not after its call's timeout.</summary>
+    private static bool MayBeOutdated(PermitKey key, ProcessLag lag) =>
+        lag.Delay >= s_handOverOptions.Timeout && lag.Explains(key.Window);
 
     /// <returns>Null if this instance owns the key, or is the last one.</returns>
     private Member? FindOtherOwner(PermitKey key)
@@ -127,6 +134,11 @@ internal sealed partial class PermitCounter
     {
         await _fetched.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         PermitKey key = request.Known.Key;
+        if (MayBeOutdated(key, Lag))
+        {
+            throw new CallRefusedException(CallResult.Busy, "The instance is starved, so the request may be outdated.");
+        }
+
         if (FindOtherOwner(key) is null || (request.IsForwarded && !MayForwardAgain(key, call.Caller)))
         {
             return _table.Take(request);
@@ -206,7 +218,12 @@ internal sealed partial class PermitCounter
     /// empty.</returns>
     private ReadOnlyMemory<byte> Merge(PermitCount[] counts)
     {
-        Array.ForEach(counts, _table.Merge);
+        ProcessLag lag = Lag;
+        foreach (PermitCount count in counts.Where(count => !MayBeOutdated(count.Key, lag)))
+        {
+            _table.Merge(count);
+        }
+
         return _isLeaving ? new byte[1] : default;
     }
 

@@ -71,6 +71,46 @@ internal sealed class RateLimitTests
         });
 
     [Test]
+    public Task Requests_that_waited_in_a_starved_owner_should_not_be_charged_in_a_later_window() =>
+        TestCluster.RunAsync(1, static async cluster =>
+        {
+            TestHost[] hosts = await StartThreeAsync(cluster);
+            await CountAdmittedAsync(hosts, each: 1);
+            hosts[2].Starve(Seconds(3));
+            await CountAdmittedAsync(hosts[..1], each: 9, windowSeconds: 2);
+
+            await cluster.DelayAsync(Seconds(3));
+
+            Assert.That(await CountAdmittedAsync(hosts[2..], each: 9, windowSeconds: 2), Is.All.EqualTo(9));
+        });
+
+    [TestCase(1, 2)]
+    [TestCase(3, 60)]
+    public Task Owner_should_count_at_once_after_a_pause_that_is_short_for_its_window(int pause, int window) =>
+        TestCluster.RunAsync(1, new[] { pause, window }, static async (cluster, seconds) =>
+        {
+            TestHost[] hosts = await StartThreeAsync(cluster);
+            await CountAdmittedAsync(hosts, each: 1, windowSeconds: 1);
+            cluster.Pause(hosts[2], Seconds(seconds[0]));
+            await cluster.DelayAsync(Seconds(seconds[0] + 0.1));
+
+            Assert.That(await CountAdmittedAsync(hosts, each: 20, windowSeconds: seconds[1]), Is.All.EqualTo(Limit));
+        });
+
+    [Test]
+    public Task Owner_should_count_again_after_its_starvation() => TestCluster.RunAsync(1, static async cluster =>
+    {
+        TestHost[] hosts = await StartThreeAsync(cluster);
+        hosts[2].Starve(Seconds(3));
+        await cluster.DelayAsync(Seconds(4));
+        hosts[2].Starve(TimeSpan.Zero);
+
+        await cluster.DelayAsync(Seconds(5));
+
+        Assert.That(await CountAdmittedAsync(hosts, each: 20, windowSeconds: 2), Is.All.EqualTo(Limit));
+    });
+
+    [Test]
     public Task Instances_that_start_together_should_share_their_first_counts() =>
         TestCluster.RunManyAsync(Enumerable.Range(1, 20), static async cluster =>
         {
