@@ -42,8 +42,6 @@ internal sealed partial class PermitCounter
             "The requests that a rate limit admitted or rejected without a reply from the owner of their key.");
     }
 
-    private ProcessLag Lag => _node.Runtime.Platform.LagMonitor.Lag;
-
     public static async Task<PermitCounter> StartAsync(INode node, Meter meter, ILogger logger)
     {
         NodeContext context = ((INodeInternals)node).Context;
@@ -76,8 +74,13 @@ internal sealed partial class PermitCounter
 
     /// <summary>Returns whether a count or a request may have waited in this process for its whole window, and
     /// would be charged to a later one. A sender corrects shorter waits, but not after its call's timeout.</summary>
-    private static bool MayBeOutdated(PermitKey key, ProcessLag lag) =>
-        lag.Delay >= s_handOverOptions.Timeout && lag.Explains(key.Window);
+    /// <remarks>The lag alone proves nothing, because it is remembered for seconds after a pause.</remarks>
+    private bool MayBeOutdated(PermitKey key)
+    {
+        ProcessLagMonitor monitor = _node.Runtime.Platform.LagMonitor;
+        return monitor.QueueWait >= PermitMethods.TakeTimeout
+            && monitor.Lag is var lag && lag.Delay >= s_handOverOptions.Timeout && lag.Explains(key.Window);
+    }
 
     /// <returns>Null if this instance owns the key, or is the last one.</returns>
     private Member? FindOtherOwner(PermitKey key)
@@ -134,7 +137,7 @@ internal sealed partial class PermitCounter
     {
         await _fetched.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
         PermitKey key = request.Known.Key;
-        if (MayBeOutdated(key, Lag))
+        if (MayBeOutdated(key))
         {
             throw new CallRefusedException(CallResult.Busy, "The instance is starved, so the request may be outdated.");
         }
@@ -218,8 +221,7 @@ internal sealed partial class PermitCounter
     /// empty.</returns>
     private ReadOnlyMemory<byte> Merge(PermitCount[] counts)
     {
-        ProcessLag lag = Lag;
-        foreach (PermitCount count in counts.Where(count => !MayBeOutdated(count.Key, lag)))
+        foreach (PermitCount count in counts.Where(count => !MayBeOutdated(count.Key)))
         {
             _table.Merge(count);
         }

@@ -49,6 +49,19 @@ internal sealed class ProcessLagMonitor(Platform platform) : IThreadPoolWorkItem
         }
     }
 
+    /// <summary>Gets how long the marker has been in the pool's queue; zero if none is there. Work that runs now was
+    /// queued before it, and so has waited at least as long.</summary>
+    public TimeSpan QueueWait
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return Now - _queuedAt ?? TimeSpan.Zero;
+            }
+        }
+    }
+
     private TimeSpan Now => platform.Clock.GetElapsedTime(platform.ClockOrigin);
 
     /// <summary>Records how late a timer's work has started, and tests the pool's queue if that is due.</summary>
