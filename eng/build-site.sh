@@ -11,7 +11,8 @@ dotnet build src/Packages.slnf -c Release -v q -nologo
 rm -rf "$source" artifacts/site
 mkdir -p "$source/assemblies"
 cp -r eng/site/. docs src/icon.png CHANGELOG.md CONTRIBUTING.md SECURITY.md "$source"
-cp README.md "$source/index.md"
+sed 's#](LICENSE)#](LICENSE.md)#' README.md >"$source/index.md"
+cp LICENSE "$source/LICENSE.md"
 install -D tests/Campaigns/README.md "$source/tests/Campaigns/README.md"
 install -D benchmarks/README.md "$source/benchmarks/README.md"
 packages=(
