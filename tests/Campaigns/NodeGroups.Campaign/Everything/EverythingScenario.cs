@@ -13,10 +13,6 @@ internal sealed class EverythingScenario
     /// <summary>The time in which each message must then arrive or be reported, and each suspicion die down.</summary>
     private static readonly TimeSpan s_rest = TimeSpan.FromSeconds(25);
 
-    /// <summary>The retention of messages. If all members that had a message have left, its loss is reported after this
-    /// time.</summary>
-    private static readonly TimeSpan s_gapTimeout = TimeSpan.FromMinutes(1);
-
     private readonly TestCluster _cluster;
     private readonly FaultPlan _plan;
     private readonly Selection _selection;
@@ -162,9 +158,8 @@ internal sealed class EverythingScenario
         _cluster.Log("== all is as before");
         _shop.Ward.OnRecovered();
         _shop.HasLoad = false;
-        TimeSpan rest = _shop.Ward.WasDeserted ? s_rest + s_gapTimeout : s_rest;
-        await _cluster.DelayAsync(rest);
-        await AwaitNoTroubleAsync(FindSlowMemberAsync, deadline + rest, goodSeconds: 1);
+        await _cluster.DelayAsync(s_rest);
+        await AwaitNoTroubleAsync(FindSlowMemberAsync, deadline + s_rest, goodSeconds: 1);
     }
 
     private async Task CheckAtRestAsync()

@@ -7,6 +7,12 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
 {
     private static readonly Topic<ReadOnlyMemory<byte>> s_orders = Topic.CreateBytes("orders");
 
+    /// <summary>The retention of messages. If all members that had a message have left, its loss is reported after this
+    /// time.</summary>
+    private static readonly TimeSpan s_gapTimeout = TimeSpan.FromMinutes(1);
+
+    private bool AwaitsGapReports => Ward.WasDeserted && Ward.HasRecovered;
+
     private DeliveryRule Rule => field ??= new DeliveryRule(Shop, Node, "the message");
 
     public static async Task PublishAsync(Shop shop, INode node, IGroup group, int size)
@@ -39,7 +45,22 @@ internal sealed class MessageWorkload(IServiceProvider services) : Workload(serv
         }
     }
 
-    public override void Check() => Rule.Check();
+    public override void Check()
+    {
+        if (!AwaitsGapReports)
+        {
+            Rule.Check();
+        }
+    }
+
+    public override async Task CheckAllAsync()
+    {
+        if (AwaitsGapReports)
+        {
+            await Referee.Cluster.DelayAsync(s_gapTimeout);
+            Array.ForEach(Shop.FindReady<MessageWorkload>(), static receiver => receiver.Rule.Check());
+        }
+    }
 
     public override void OnKilled(NodeId killed) => Rule.OnKilled(killed);
 
