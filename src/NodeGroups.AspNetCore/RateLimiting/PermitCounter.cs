@@ -42,6 +42,8 @@ internal sealed partial class PermitCounter
             "The requests that a rate limit admitted or rejected without a reply from the owner of their key.");
     }
 
+    private bool HasCallerTimedOut => _node.Runtime.Platform.LagMonitor.QueueWait >= PermitMethods.TakeTimeout;
+
     public static async Task<PermitCounter> StartAsync(INode node, Meter meter, ILogger logger)
     {
         NodeContext context = ((INodeInternals)node).Context;
@@ -72,14 +74,13 @@ internal sealed partial class PermitCounter
         + "their requests may be rejected early.")]
     private static partial void LogFull(ILogger logger, int keys);
 
-    /// <summary>Returns whether a count or a request may have waited in this process for its whole window, and
-    /// would be charged to a later one. A sender corrects shorter waits, but not after its call's timeout.</summary>
-    /// <remarks>The lag alone proves nothing, because it is remembered for seconds after a pause.</remarks>
+    /// <summary>Returns whether a count may have waited in this process for its whole window, and would be charged to a
+    /// later one. A sender corrects shorter waits, but not after its call's timeout.</summary>
+    /// <remarks>A single pause proves nothing, because its lag is remembered for seconds.</remarks>
     private bool MayBeOutdated(PermitKey key)
     {
-        ProcessLagMonitor monitor = _node.Runtime.Platform.LagMonitor;
-        return monitor.QueueWait >= PermitMethods.TakeTimeout
-            && monitor.Lag is var lag && lag.Delay >= s_handOverOptions.Timeout && lag.Explains(key.Window);
+        ProcessLag lag = _node.Runtime.Platform.LagMonitor.Lag;
+        return lag.Delay >= s_handOverOptions.Timeout && lag.Explains(key.Window) && (lag.IsSlow || HasCallerTimedOut);
     }
 
     /// <returns>Null if this instance owns the key, or is the last one.</returns>
@@ -139,7 +140,12 @@ internal sealed partial class PermitCounter
         PermitKey key = request.Known.Key;
         if (MayBeOutdated(key))
         {
-            throw new CallRefusedException(CallResult.Busy, "The instance is starved, so the request may be outdated.");
+            if (HasCallerTimedOut)
+            {
+                throw new CallRefusedException(CallResult.Busy, "The request has waited in a starved instance.");
+            }
+
+            request = request with { Known = request.Known with { Used = 0 } };
         }
 
         if (FindOtherOwner(key) is null || (request.IsForwarded && !MayForwardAgain(key, call.Caller)))

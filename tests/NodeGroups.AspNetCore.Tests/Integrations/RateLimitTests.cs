@@ -84,6 +84,34 @@ internal sealed class RateLimitTests
             Assert.That(await CountAdmittedAsync(hosts[2..], each: 9, windowSeconds: 2), Is.All.EqualTo(9));
         });
 
+    [Test]
+    public Task Count_that_waited_in_a_lagging_owner_should_not_be_charged_in_a_later_window([Values] bool isRequest) =>
+        TestCluster.RunAsync(1, isRequest, static async (cluster, isRequest) =>
+        {
+            TestHost[] hosts = await StartWithAsync(cluster, 2, static host => host.AddNodeGroupsRateLimiting());
+            Peer owner = hosts[0].Node.All.View.Find(hosts[1].Node.Id)!.ToPeer();
+            NodeContext caller = ((INodeInternals)hosts[0].Node).Context;
+            PermitCount[] counts = [.. s_keys.Select(static key => PermitKey.Of(key, Seconds(2)))
+                .Where(key => OwnerHash.FindOwner(key.High, hosts[0].Node.All.View.AsSpan())!.Id == owner.Id)
+                .Select(static key => new PermitCount(key, Used: 9, key.Window))];
+            hosts[1].Lag = Seconds(2.5);
+            await cluster.DelayAsync(Seconds(20));
+
+            CallOptions options = new() { Timeout = Seconds(10) };
+            if (isRequest)
+            {
+                await Task.WhenAll(counts.Select(count => caller
+                    .CallAsync(owner, PermitMethods.Take, new PermitRequest(count, 1, Limit), options, default)
+                    .AsTask()));
+            }
+            else
+            {
+                await caller.CallAsync(owner, PermitMethods.Merge, counts, options, default);
+            }
+
+            Assert.That(await CountAdmittedAsync(hosts[1..], each: 8, windowSeconds: 2), Is.All.EqualTo(8));
+        });
+
     [TestCase(3, 2)]
     [TestCase(3, 60)]
     public Task Owner_should_count_at_once_after_a_pause(int pause, int window) =>
