@@ -22,10 +22,11 @@ public sealed class GatewayTests
         Assert.That(answers.SelectMany(static user => user).Select(static answer => answer.Page), Is.All.EqualTo(HttpStatusCode.OK));
 
         // The sample allows ten searches per minute, and on a busy machine the restarts take longer than that.
+        // An owner can also reply too late there, which admits single requests. A lost count admits ten.
         int windows = (int)watch.Elapsed.TotalMinutes + 1;
         Assert.That(
             answers.Select(static user => user.Count(static answer => answer.Search == HttpStatusCode.OK)),
-            Is.All.InRange(10, 10 * windows));
+            Is.All.InRange(10, (10 * windows) + 4));
 
         async Task<(HttpStatusCode, HttpStatusCode)[]> BrowseAsync(int user)
         {
