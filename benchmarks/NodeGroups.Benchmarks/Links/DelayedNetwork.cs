@@ -21,14 +21,16 @@ internal sealed class DelayedNetwork(double milliseconds) : IDisposable
     private const int PieceLimit = 256;
 
     private readonly ConcurrentBag<Socket> _listeners = [];
-    private readonly long _delay = (long)(milliseconds / 2000 * Stopwatch.Frequency);
+    private readonly long _delay = milliseconds > 0 && OperatingSystem.IsWindows()
+        ? throw new UsageException("--round-trip is not available on Windows, which has no precise sleep.")
+        : (long)(milliseconds / 2000 * Stopwatch.Frequency);
 
     public static Option<double> CreateOption() => Declare.Number(
         "--round-trip",
         "The milliseconds that a relay adds to each round trip between servers, also for the peer. Not on Windows.",
         0.0,
         0.0,
-        OperatingSystem.IsWindows() ? 0 : 100);
+        100);
 
     /// <summary>Returns the address at which a server on loopback is a round trip away.</summary>
     public string Reach(string address)
