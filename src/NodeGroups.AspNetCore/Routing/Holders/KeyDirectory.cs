@@ -21,7 +21,6 @@ internal sealed class KeyDirectory(NodeId self)
     /// <summary>The view of the last agreement, and all later ones. It is empty if no agreement can be trusted.</summary>
     private readonly List<HolderView> _sinceAgreement = [];
     private ulong _agreedView;
-    private NodeId _earlierLateMember;
     private TimeSpan _epochStart;
 
     public long Epoch { get; private set; }
@@ -38,9 +37,6 @@ internal sealed class KeyDirectory(NodeId self)
     public NodeId LateMember =>
         _reported.Count == View.Ids.Length - 1 ? View.Ids.First(member => !_reported.Contains(member)) : NodeId.None;
 
-    /// <summary>Gets the <see cref="LateMember"/>, or else that of the last epoch which ended with one.</summary>
-    public NodeId LastLateMember => LateMember.IsNone ? _earlierLateMember : LateMember;
-
     public bool HasReported(NodeId member) => _reported.Contains(member);
 
     /// <param name="view">The view of the new epoch.</param>
@@ -48,7 +44,6 @@ internal sealed class KeyDirectory(NodeId self)
     /// <param name="now">The current time.</param>
     public void StartEpoch(HolderView view, bool trustsPast, TimeSpan now)
     {
-        _earlierLateMember = LastLateMember;
         (Epoch, _epochStart, View, IsAgreed) = (Epoch + 1, now, view, false);
         Logs.StartEpoch(view, hasStalled: !trustsPast && Epoch > 1);
         _reported.Clear();

@@ -12,6 +12,7 @@ internal sealed class ProxySender(
 
     private readonly HashSet<(NodeId Subject, NodeId Receiver, long Epoch, ulong? AgreedView)> _sent = [];
     private long _ownEpoch;
+    private NodeId _lastLateMember;
 
     /// <summary>Reports to all instances while exactly one member has not reported.</summary>
     /// <param name="isLast">Whether this instance grants no further key.</param>
@@ -23,10 +24,15 @@ internal sealed class ProxySender(
             _ownEpoch = directory.Epoch;
         }
 
-        // At a shutdown, a member that was slow before can also be slow for the next owners, even if this instance has
-        // declared it dead. It comes first, because no member has reported just after a change of the view.
+        if (directory.LateMember is { IsNone: false } late)
+        {
+            _lastLateMember = late;
+        }
+
+        // At a shutdown, a member that was slow before can also be slow for the next owners, even if it has reported or
+        // was declared dead here. It comes first, because no member has reported just after a change of the view.
         IEnumerable<NodeId> subjects = isLast
-            ? [directory.LastLateMember, .. directory.View.Ids.Where(member => !directory.HasReported(member))]
+            ? [_lastLateMember, .. directory.View.Ids.Where(member => !directory.HasReported(member))]
             : [directory.LateMember];
         foreach (NodeId subject in subjects.Where(static member => !member.IsNone).Distinct().Take(LastSubjectsLimit))
         {
