@@ -65,8 +65,11 @@ internal sealed class RegularClientWorkload(IServiceProvider services) : Workloa
         Request request = new(Node.Id);
         client.Requests.Add(request);
         await using RateLimiter limiter = NodeGroupsRateLimitPartition.GetFixedWindowLimiter(_services, client.Key, Limit, s_window).Factory(client.Key);
+        TimeSpan arrival = Now + FindLatency();
         using RateLimitLease lease = await limiter.AcquireAsync();
-        request.End = Now;
+
+        // A window starts when its first request reaches the owner, which can be after the call has timed out.
+        request.End = arrival > Now ? arrival : Now;
         if (!lease.IsAcquired)
         {
             Report($"{client.Key} was refused after {client.Requests.Count} requests within {s_window.TotalSeconds} s, with a limit of {Limit}.");
